@@ -68,6 +68,12 @@ export function isSecretValue(name: string, value: string): boolean {
   return !isLocation && !isAmount && isCredentialName(name);
 }
 
+/** Returns false for a number, an address, a path, a URL, a word such as `true`, and a very short word. */
+export function isFreeText(value: string): boolean {
+  if (NON_SECRET_VALUE.test(value) || /^(?:\.{0,2}|~)\//u.test(value)) return false;
+  return !isSetting(value) || (/\p{L}{5}|^[a-z]{3,}\d{2,}$/iu.test(value) && !value.includes('://'));
+}
+
 /** Returns true for a parameter whose secret a report has left out, such as `***` or `redis://app:***@db`. */
 export function isMasked(value: string): boolean {
   return /(?:^|[:=])\*{3}(?:$|[@& ])/u.test(value);

@@ -112,8 +112,6 @@ export interface RunFile {
    * directory are omitted.
    */
   readonly boundPaths?: Readonly<Record<string, string>>;
-  /** The secrets of the mounted files that the plan quotes too, so that they can be masked without these files. */
-  readonly fileSecrets?: readonly string[];
   /** The node images. Absent if the driver provides the images, and in files of older versions. */
   readonly images?: LabImages;
   readonly versions: Readonly<Record<string, string>>;

@@ -38,8 +38,8 @@ const ROUTER_COMMANDS = [
 ];
 
 /**
- * Each pattern captures a secret in one of its groups. A match is certain, so the gate ignores a change of it. A syntax
- * that only has to stay out of diffs and commands needs no pattern: see suspect-words.ts.
+ * Each pattern captures a secret in one of its groups, even if it is an ordinary word. A syntax with a word about
+ * credentials needs no pattern unless logs quote it: see find-after-keyword.ts.
  */
 export const COMMAND_PASSWORDS: readonly RegExp[] = [
   new RegExp(String.raw`(?:${PREFIXES.join('|')})(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"']*[^\s"',;\]]))`, 'dgu'),

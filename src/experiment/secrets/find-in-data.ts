@@ -1,4 +1,5 @@
 import { isMap } from '../../base/collections/is-map.ts';
+import { unique } from '../../base/collections/lists.ts';
 import { mapValues } from '../../base/collections/map-values.ts';
 import { isCredentialName, isDescriptiveName, isSecretValue, MASK } from '../../base/text/secret-names.ts';
 import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
@@ -11,6 +12,7 @@ import {
   findUnusualWords,
   isPlaceholder,
 } from './find-in-text.ts';
+import { COMMAND_KEYS, isWordList } from './lab-commands.ts';
 
 /** The keys of these maps are names that the user chose for something other than a value. */
 const NAMING_KEYS = new Set(['derived', 'signals', 'measure', 'groups', 'images', 'tls']);
@@ -24,7 +26,7 @@ export function findInEntry(keys: readonly string[], text: string): readonly str
   return [
     ...(isNamed ? [text] : []),
     ...(parent === 'headers' && !isPlainCookie ? findHeaderSecrets({ headers: { [key]: text } }) : []),
-    ...findSecretsAndPlaceholders(text, text.includes('\n') ? 'config' : 'log'),
+    ...findSecretsAndPlaceholders(text, text.includes('\n') || COMMAND_KEYS.has(key) ? 'config' : 'log'),
   ];
 }
 
@@ -34,7 +36,7 @@ export function findInSettings(data: unknown, keys: readonly string[] = []): rea
     return findInEntry(keys, data).filter((secret) => secret === data || !isPlaceholder(secret));
   if (isMap(data)) return Object.entries(data).flatMap(([key, item]) => findInSettings(item, [...keys, key]));
   if (!Array.isArray(data)) return [];
-  const inCommand = data.every((item) => typeof item === 'string') ? findInArguments(data) : [];
+  const inCommand = isWordList(data) ? findInArguments(data, COMMAND_KEYS.has(keys.at(-1) ?? '')) : [];
   return [
     ...inCommand.filter((secret) => !isPlaceholder(secret)),
     ...data.flatMap((item) => findInSettings(item, keys)),
@@ -56,6 +58,15 @@ export function listSecretPaths(env: TopologyNode['env']): readonly string[] {
   return Object.entries(env).flatMap(([name, value]) =>
     isCredentialName(name.replace(/_?(?:FILE|PATH)$/iu, '')) ? value : [],
   );
+}
+
+/** Records secrets that the rest of a lab's data does not reveal. */
+export function addSecrets(topology: Topology, added: Partial<NonNullable<Topology['secrets']>>): Topology {
+  const lists = Object.entries(added).filter(([, list]) => list.length > 0);
+  if (lists.length === 0) return topology;
+  const secrets: Record<string, readonly string[]> = { values: [], paths: [], ...topology.secrets };
+  for (const [key, list] of lists) secrets[key] = unique([...(secrets[key] ?? []), ...list]);
+  return { ...topology, secrets: secrets as NonNullable<Topology['secrets']> };
 }
 
 /** Many plans share one lab. */
@@ -82,7 +93,7 @@ function findNodeSecrets({
 }: TopologyNode): readonly string[] {
   const command = [process?.entrypoint ?? [], process?.command ?? []].flat();
   return [
-    ...findInSettings([env, labels, exec, provisioning, command, process, settings]),
+    ...findInSettings([env, labels, { exec, command }, provisioning, process, settings]),
     ...(mounts?.files ?? []).flatMap(({ path, text, isSecret }) =>
       isSecret === true || listSecretPaths(env).includes(path) ? text : findSecrets(text, 'config'),
     ),
@@ -99,14 +110,14 @@ export function guessLabSecrets({ nodes }: Topology): readonly string[] {
   ]);
 }
 
-/** Returns the names of a lab's links and their interfaces. */
-export function listLinkNames({ links }: Topology): readonly string[] {
-  return links.flatMap(({ id, a, b }) => [id, a.interface, b.interface, a.altName ?? '', b.altName ?? '']);
-}
-
 /** Returns the names in a lab. A password that is also a name, such as `postgres`, is not masked everywhere. */
-export function listLabNames({ name, file, nodes }: Topology): readonly string[] {
-  return [name, file, ...nodes.flatMap((node) => [node.name, node.kind, node.image])];
+export function listLabNames({ name, file, nodes, links }: Topology): readonly string[] {
+  return [
+    name,
+    file,
+    ...nodes.flatMap((node) => [node.name, node.kind, node.image]),
+    ...links.flatMap(({ id, a, b }) => [id, a.interface, b.interface, a.altName ?? '', b.altName ?? '']),
+  ];
 }
 
 /** Removes the values that are among these names, or among their words. */

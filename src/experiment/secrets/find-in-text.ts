@@ -1,10 +1,20 @@
+import { unique } from '../../base/collections/lists.ts';
 import { isSecretValue, isSetting, MASK } from '../../base/text/secret-names.ts';
 import { COMMAND_PASSWORDS } from './command-passwords.ts';
+import { findAfterKeyword, type KeywordOptions } from './find-after-keyword.ts';
+import { joinCommand } from './lab-commands.ts';
 
 export type TextRange = readonly [start: number, end: number];
 
-/** A line `password expired` sets a password in a configuration file, but is a sentence in a log. */
-export type TextKind = 'config' | 'log';
+/**
+ * The origin of a text decides how much evidence a secret needs.
+ * - `log`: a program wrote it, so `password expired` is a sentence. Only an unambiguous syntax counts.
+ * - `config`: the user wrote it, so that line sets a password. After a word about credentials, a word that looks like a
+ *   password counts too.
+ * - `quote`: the same text where an output quotes it. Each word after a word about credentials is hidden in that place,
+ *   but is too uncertain to be masked in logs or to be hidden from the gate.
+ */
+export type TextKind = 'log' | 'config' | 'quote';
 
 /** Matches each word that may be the name of a secret. */
 const NAME =
@@ -20,9 +30,10 @@ const PLACEHOLDER =
 const MAX_SEARCHED_VALUE = 200;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(.*?)(?:-----|$)/gsu;
 
-/** Finds the secrets that a text shows by its syntax, such as `password=X` or `redis-cli -a X`. */
-export function findSecretRanges(text: string, kind: TextKind): readonly TextRange[] {
-  return findCandidates(text, kind).filter((range) => !isPlaceholder(text.slice(...range)));
+/** Finds the places to mask in a text, such as X in `password=X` or `redis-cli -a X`. */
+export function findSecretRanges(text: string, kind: TextKind, options?: KeywordOptions): readonly TextRange[] {
+  const ranges = findCandidates(text, kind).filter((range) => !isPlaceholder(text.slice(...range)));
+  return kind === 'quote' ? [...ranges, ...findAfterKeyword(text, options)] : ranges;
 }
 
 /** Returns the secrets in a text, and the variables that stand in place of a secret. */
@@ -30,21 +41,43 @@ export function findSecretsAndPlaceholders(text: string, kind: TextKind): readon
   const keyLines = [...text.matchAll(PRIVATE_KEY)].flatMap(
     ([, body = '']) => body.match(/(?<!\S)[\w+/=]{4,}(?!\S)/gu) ?? [],
   );
-  return [...findCandidates(text, kind).map((range) => text.slice(...range)), ...keyLines];
+  const toText = (range: TextRange): string => text.slice(...range);
+  const candidates = findCandidates(text, kind);
+  // A known syntax shows best where its password ends.
+  const starts = new Set(candidates.map(([start]) => start));
+  const afterKeyword = kind === 'log' ? [] : findAfterKeyword(text).filter(([start]) => !starts.has(start));
+  return unique([
+    ...candidates.map(toText),
+    ...keyLines,
+    ...afterKeyword.map(toText).filter((word) => kind === 'quote' || looksLikePassword(word)),
+  ]);
 }
 
 export function findSecrets(text: string, kind: TextKind): readonly string[] {
   return findSecretsAndPlaceholders(text, kind).filter((secret) => !isPlaceholder(secret));
 }
 
+/** Returns whether a word is so unlike ordinary text that it can be masked in logs too. */
+function looksLikePassword(word: string): boolean {
+  const isMixed = [/[a-z]/u, /[A-Z]/u, /\d/u].every((pattern) => pattern.test(word));
+  return word.length >= 6 && /[\d!$^~#*]/u.test(word) && (isMixed || !isSetting(word));
+}
+
 export function isPlaceholder(value: string): boolean {
   return value.startsWith(MASK) || PLACEHOLDER.test(value);
 }
 
-/** Returns the secrets and placeholders in the arguments of a command. */
-export function findInArguments(words: readonly string[]): readonly string[] {
+/**
+ * Returns the secrets and placeholders in a list of words.
+ * @param isCommand false if the words may be anything else, such as the names of nodes
+ */
+export function findInArguments(words: readonly string[], isCommand = false): readonly string[] {
   const quote = (word: string): string => (word.includes('"') ? `'${word}'` : `"${word}"`);
-  return findSecretsAndPlaceholders(words.map((word) => (/\s/u.test(word) ? quote(word) : word)).join(' '), 'config');
+  const text = words.map((word) => (/\s/u.test(word) ? quote(word) : word)).join(' ');
+  return [
+    ...findCandidates(text, 'config').map((range) => text.slice(...range)),
+    ...(isCommand ? findSecretsAndPlaceholders(joinCommand(words), 'config').filter(looksLikePassword) : []),
+  ];
 }
 
 /** Returns the words that are neither numbers nor names such as `router10`. They may be secrets under any name. */

@@ -1,8 +1,7 @@
 import { ChaosError, type Problem } from '../../base/errors/chaos-error.ts';
 import { isCredentialName } from '../../base/text/secret-names.ts';
-import { findSecrets } from './find-in-text.ts';
+import { findSecretRanges } from './find-in-text.ts';
 import { maskParts } from './masker.ts';
-import { findSuspects } from './suspect-words.ts';
 
 type ReadSource = (file: string) => string;
 
@@ -28,7 +27,10 @@ export function maskProblem<T extends Pick<Problem, 'message' | 'hint'> & Partia
   const source = CONTINUED_LINE.test(previous)
     ? `${previous.replace(/[>|]-?\s*$/u, '')} ${line.replace(/^\s*- /u, '')}`
     : line;
-  const secrets = [...findSecrets(source, 'config'), ...findSuspects(source, { isKeyword })];
+  // A file of variables is where people keep the values that must stay out of the lab file.
+  const value = /\.(?:ya?ml|json)$/iu.test(position.file) ? undefined : /^(?:export )?\w+=(.*)/u.exec(line)?.[1];
+  const found = findSecretRanges(source, 'quote', { isKeyword }).map((range) => source.slice(...range));
+  const secrets = [...found, ...(value === undefined ? [] : [value])];
   // A shorter part is more likely a word of the message.
   const parts = secrets
     .flatMap((secret) => [secret, ...secret.replaceAll(/\$\{\w+/gu, '').split(/[^\p{L}\p{N}_]+/u)])

@@ -3,10 +3,14 @@ import { getOrCreate } from '../../base/collections/maps.ts';
 import { attempt } from '../../base/errors/catch-error.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { isSetting, MASK } from '../../base/text/secret-names.ts';
+import type { KeywordOptions } from './find-after-keyword.ts';
 import { findInArguments, findSecretRanges, isPlaceholder, type TextKind, type TextRange } from './find-in-text.ts';
-import { COMMAND_KEYS, isWordList } from './suspect-words.ts';
+import { isWordList, splitByArgument } from './lab-commands.ts';
 
-export type Masker = (text: string, kind?: TextKind) => string;
+export type Masker = (text: string, kind?: TextKind, options?: KeywordOptions) => string;
+
+/** Commands and lines of files, with the ranges to mask in them wherever the whole text is quoted. */
+export type QuotedTexts = ReadonlyMap<string, readonly TextRange[]>;
 
 const PREFIX_LENGTH = 4;
 /** Quoted output is cut at a size limit, so a part of a long token is masked too. */
@@ -39,27 +43,26 @@ const VALUE_FIELDS = new Set(['value', 'last', 'output', 'text', 'observed', 'me
 /**
  * Returns a function that masks the given secrets, and those that a text shows by its syntax.
  * @param guesses words that may be secrets. There can be many, so only their exact spelling is masked.
- * @param commands texts with the ranges to mask in them, wherever the whole text is quoted
  */
 export function createMasker(
   secrets: readonly string[],
   guesses: readonly string[] = [],
-  commands: ReadonlyMap<string, readonly TextRange[]> = new Map(),
+  quoted: QuotedTexts = new Map(),
 ): Masker {
   const spellings = secrets.flatMap(listSpellings);
   const encoded = new Set(secrets.flatMap(listBase64Pieces));
-  const findValues = createValueFinder([...spellings, ...encoded, ...guesses, ...commands.keys()]);
-  const whole = new Set(spellings);
-  return (text, kind = 'log') => {
+  const findValues = createValueFinder([...spellings, ...encoded, ...guesses, ...quoted.keys()]);
+  const whole = new Set([...spellings, ...guesses]);
+  return (text, kind = 'log', options) => {
     const isBase64 = (index: number): boolean => /[A-Za-z\d+/]/u.test(text[index] ?? '');
     const ranges = findValues(text).flatMap(([start, end]): readonly TextRange[] => {
       const found = text.slice(start, end);
       // The characters next to a piece have some bits of the secret too.
       if (encoded.has(found)) return [[isBase64(start - 1) ? start - 1 : start, isBase64(end) ? end + 1 : end]];
-      const parts = whole.has(found) ? undefined : commands.get(found);
+      const parts = whole.has(found) ? undefined : quoted.get(found);
       return parts?.map(([from, to]) => [start + from, start + to]) ?? [[start, end]];
     });
-    return maskRanges(text, [...ranges, ...findSecretRanges(text, kind)]);
+    return maskRanges(text, [...ranges, ...findSecretRanges(text, kind, options)]);
   };
 }
 
@@ -75,17 +78,13 @@ export function maskParts(text: string, secrets: readonly string[]): string {
   return maskRanges(text, ranges);
 }
 
-/**
- * Masks all texts in plain data. The parts without a secret are not copied.
- * @param maskCommand masks further words in the arguments of a command
- */
-export function maskData<T>(data: T, mask: Masker, maskCommand?: (words: readonly string[]) => readonly string[]): T {
+/** Masks all texts in plain data. The parts without a secret are not copied. */
+export function maskData<T>(data: T, mask: Masker, quoted: QuotedTexts = new Map()): T {
   const maskedByText = new Map<string, string>();
-  const visit = (value: unknown, parentKey = ''): unknown => {
+  const visit = (value: unknown): unknown => {
     if (typeof value === 'string') return getOrCreate(maskedByText, value, () => mask(value));
     if (Array.isArray(value)) {
-      const visited = maskArguments(value).map((item) => visit(item, parentKey));
-      const items = maskCommand && COMMAND_KEYS.has(parentKey) && isWordList(visited) ? maskCommand(visited) : visited;
+      const items = (isWordList(value) ? maskArguments(value, quoted) : value).map(visit);
       return items.every((item, i) => item === value[i]) ? value : items;
     }
     if (!isMap(value)) return value;
@@ -93,7 +92,7 @@ export function maskData<T>(data: T, mask: Masker, maskCommand?: (words: readonl
     for (const [key, item] of Object.entries(value)) {
       const isTag =
         typeof item === 'string' && /^[a-z-]*$/u.test(item) && /^[a-z]/u.test(key) && !VALUE_FIELDS.has(key);
-      const masked = isTag || LITERAL_FIELDS.has(key) ? item : visit(item, key);
+      const masked = isTag || LITERAL_FIELDS.has(key) ? item : visit(item);
       if (!Object.is(masked, item)) copy = { ...(copy ?? value), [key]: masked };
     }
     return copy ?? value;
@@ -102,9 +101,10 @@ export function maskData<T>(data: T, mask: Masker, maskCommand?: (words: readonl
 }
 
 /** In a command, the arguments before a word show that it is a password. */
-function maskArguments(items: readonly unknown[]): readonly unknown[] {
-  const isCommand = isWordList(items) && items.some((item) => /^(?:-\S+|AUTH|[a-z]+ctl)$/u.test(item));
-  if (!isCommand) return items;
+function maskArguments(items: readonly string[], quoted: QuotedTexts): readonly string[] {
+  const known = quoted.size === 0 ? undefined : quoted.get(items.join(' '));
+  if (known !== undefined) return splitByArgument(items, known).map((ranges, i) => maskRanges(items[i]!, ranges));
+  if (!items.some((item) => /^(?:-\S+|AUTH|[a-z]+ctl)$/u.test(item))) return items;
   const secrets = findInArguments(items).filter((secret) => !isPlaceholder(secret));
   // A user can have the same name as the password, which comes later.
   const indexes = new Set(secrets.map((secret) => items.lastIndexOf(secret)));
@@ -155,7 +155,7 @@ function isPartOfWord(text: string, start: number, end: number): boolean {
   return isJoined && (end - start < 8 ? isSetting(text.slice(start, end)) : /^[a-z]+$/iu.test(text.slice(start, end)));
 }
 
-/** Returns the forms of a secret in JSON, a shell, a URL, a file name and base64. */
+/** Returns the forms of a secret in JSON, a shell, a URL, a file name, base64 and hexadecimal. */
 function listSpellings(text: string): readonly string[] {
   // A secret with several lines appears in a log as separate lines.
   if (text.includes('\n')) return text.split('\n').flatMap(listSpellings);
@@ -175,6 +175,7 @@ function listSpellings(text: string): readonly string[] {
     encodeURIComponent(Buffer.from(secret).toString()),
     secret.replaceAll(/[^\w=%.+-]/gu, '_'),
     Buffer.from(secret).toString('base64').replace(/=+$/u, ''),
+    Buffer.from(secret).toString('hex'),
     ...tokens.flatMap((token) =>
       Array.from({ length: token.length - FRAGMENT_LENGTH + 1 }, (_, i) => token.slice(i, i + FRAGMENT_LENGTH)),
     ),
@@ -192,7 +193,7 @@ function listBase64Pieces(secret: string): readonly string[] {
     .filter((piece) => piece.length >= MIN_BASE64_LENGTH);
 }
 
-export function maskRanges(text: string, ranges: readonly TextRange[]): string {
+function maskRanges(text: string, ranges: readonly TextRange[]): string {
   let masked = '';
   let offset = 0;
   for (const [start, end] of ranges.toSorted(([a], [b]) => a - b)) {

@@ -1,12 +1,13 @@
 import { isMap } from '../../base/collections/is-map.ts';
 import { getOwn } from '../../base/collections/maps.ts';
-import { isCredentialName, isSecretValue, isSetting, MASK } from '../../base/text/secret-names.ts';
+import { isCredentialName, isFreeText, isSecretValue, isSetting, MASK } from '../../base/text/secret-names.ts';
 import type { YamlNode, YamlScalar } from '../../input/scenario/yaml/yaml-node.ts';
 import type { YamlDocument } from '../../input/scenario/yaml/yaml.ts';
 import { findInEntry } from './find-in-data.ts';
+import { findAfterKeyword, type KeywordOptions } from './find-after-keyword.ts';
 import { findGeneratedWords, findInArguments, findSecrets, isPlaceholder } from './find-in-text.ts';
 import { maskParts } from './masker.ts';
-import { COMMAND_KEYS, findSuspectsByArgument, type SuspectOptions } from './suspect-words.ts';
+import { COMMAND_KEYS, joinCommand, splitByArgument } from './lab-commands.ts';
 import { mapValues } from '../../base/collections/map-values.ts';
 import { formatParamValue, type Params } from '../../input/scenario/params.ts';
 import type { Scenario } from '../../input/scenario/read-scenario.ts';
@@ -32,8 +33,17 @@ const CONDITION_KEYS = new Set(['expect', 'measure', 'ready', 'settled', 'derive
 /** A longer list is not a command. */
 const MAX_ARGUMENTS = 100;
 
-export function findScenarioSecrets({ written }: Pick<Scenario, 'written'>, params: Params): ScenarioSecrets {
-  return new ScenarioSecrets(written, mapValues(Object.fromEntries(params), formatParamValue));
+export function findScenarioSecrets(
+  { written }: Pick<Scenario, 'written'>,
+  params: Params,
+  labSecrets?: readonly string[],
+): ScenarioSecrets {
+  return new ScenarioSecrets(written, mapValues(Object.fromEntries(params), formatParamValue), labSecrets);
+}
+
+/** Returns the values from `--set` that could be passwords. The scenario does not show whether they are. */
+export function listOutsideValues(document: YamlDocument | undefined, values: readonly string[]): readonly string[] {
+  return values.filter((value) => isFreeText(value) && document?.text.includes(value) === false);
 }
 
 /** Returns the value of a sweep that `formatParam` shows with a number, as in `***2`. */
@@ -49,12 +59,18 @@ export class ScenarioSecrets {
   /** The parameters and loop variables whose whole value is secret. */
   readonly #secretNames: ReadonlySet<string>;
 
-  /** @param document the file as it is written, or undefined if this version cannot parse it */
-  constructor(document: YamlDocument | undefined, params: ParamTexts) {
+  /**
+   * @param document the file as it is written, or undefined if this version cannot parse it
+   * @param labSecrets a value from `--set` is secret if it is one of these
+   */
+  constructor(document: YamlDocument | undefined, params: ParamTexts, labSecrets: readonly string[] = []) {
     this.#document = document;
     this.#values = document === undefined ? [] : listDocumentValues(document);
     this.#params = params;
-    const named = Object.keys(params).filter((name) => isSecretValue(name, params[name]!));
+    const inLab = listOutsideValues(document, Object.values(params)).filter((value) => labSecrets.includes(value));
+    const named = Object.keys(params).filter(
+      (name) => isSecretValue(name, params[name]!) || inLab.includes(params[name]!),
+    );
     const referenced = this.#values.flatMap((value) => this.#findSecretReferences(value));
     const isLabel = (name: string): boolean => {
       const swept = listSweptValues(this.#values, name);
@@ -117,11 +133,11 @@ export class ScenarioSecrets {
   }
 
   /** Returns the file with the secrets masked in their places. Each line keeps its number. */
-  maskText(options?: SuspectOptions): string {
+  maskText(options?: KeywordOptions): string {
     const secretsByNode = new Map<YamlScalar, readonly string[]>();
     // An alias leads to a node that has been visited before.
     for (const value of this.#values) {
-      const secrets = [...this.#findWritten(value), ...findSuspectArguments(value, options)];
+      const secrets = [...this.#findWritten(value), ...findQuotedArguments(value, options)];
       secretsByNode.set(value.node, [...(secretsByNode.get(value.node) ?? []), ...secrets]);
     }
     const text = this.#document?.text ?? '';
@@ -149,8 +165,9 @@ export class ScenarioSecrets {
   /** Returns the names that a value refers to in the place of a secret. */
   #findSecretReferences(value: ScenarioValue): readonly string[] {
     if (!value.node.text.includes('$')) return [];
-    // A loop variable has no value yet.
-    const resolve = (name: string): string => getOwn(this.#params, name) ?? `each-${name}`;
+    // A loop variable has no value yet. A value such as `router10` is a password only where any word would be one.
+    const resolve = (name: string): string =>
+      (getOwn(this.#params, name) ?? `each-${name}`).replace(/^[a-z]+\d{1,3}$/u, `value-${name}`);
     const secrets = findInValue(value, (text) =>
       text.replace(REFERENCE, (_, braced?: string, bare?: string) => resolve(braced ?? bare!)),
     );
@@ -179,14 +196,15 @@ function findInValue({ node, keys, list }: ScenarioValue, resolve: (text: string
   const text = resolve(node.text);
   // The name of a parameter is judged together with its current value.
   const isParam = keys[0] === 'params' || keys[0] === 'sweep';
-  const inCommand = list.length > MAX_ARGUMENTS ? [] : findInArguments(list.map(resolve));
+  const inCommand =
+    list.length > MAX_ARGUMENTS ? [] : findInArguments(list.map(resolve), COMMAND_KEYS.has(keys.at(-1) ?? ''));
   return [...findInEntry(isParam ? [] : keys, text), ...inCommand.filter((secret) => text.includes(secret))];
 }
 
-function findSuspectArguments({ node, keys, list }: ScenarioValue, options?: SuspectOptions): readonly string[] {
+function findQuotedArguments({ node, keys, list }: ScenarioValue, options?: KeywordOptions): readonly string[] {
   if (!COMMAND_KEYS.has(keys.at(-1) ?? '')) return [];
   const words = list.length === 0 || list.length > MAX_ARGUMENTS ? [node.text] : list;
-  return findSuspectsByArgument(words, options).flatMap((ranges, i) =>
+  return splitByArgument(words, findAfterKeyword(joinCommand(words), options)).flatMap((ranges, i) =>
     words[i] === node.text ? ranges.map((range) => node.text.slice(...range)) : [],
   );
 }

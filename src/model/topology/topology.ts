@@ -26,8 +26,15 @@ export interface Topology {
   /** The nodes of the lab file that the user has left out. Never empty. */
   readonly leftOut?: readonly string[];
   readonly setup?: LabSetup;
-  /** Reports mask these: the secret values of variables and parameters, and the paths of secret files in nodes. */
-  readonly secrets?: { readonly values: readonly string[]; readonly paths: readonly string[] };
+  /** Reports mask these. */
+  readonly secrets?: {
+    /** The secret values of variables and parameters, and the secrets of mounted files that the scenario has too. */
+    readonly values: readonly string[];
+    /** The paths of secret files in nodes. */
+    readonly paths: readonly string[];
+    /** The values that come from the environment, or from files of variables that Git does not track. */
+    readonly privateValues?: readonly string[];
+  };
   /** The files that Git tracks, which pages may quote. Absent if there are none, and in files of older versions. */
   readonly trackedFiles?: {
     readonly hasLabFile: boolean;

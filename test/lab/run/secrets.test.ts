@@ -25,18 +25,18 @@ topology:
       exec:
         - ip address add 10.0.0.1/24 dev eth1
         - sh -c "false --password zqzqexec${delayMs}"
-        - false \${HOST_SECRET:=unset}
+        - false \${HOST_SECRET:=unset} \${HOST_GREETING:=unset}
     right: { binds: [setup.sh:/setup.sh], exec: [sh /setup.sh] }
   links:
     - endpoints: [left:eth1, right:eth1]
       vars: { chaos: { name: wire } }
 `,
-  'left.env': 'SMTP_PASS=zqzqenvfile\n',
+  'left.env': 'SMTP_PASS=zqzqenvfile\nGREETING=zqzqplain\n',
   'password.txt': 'zqzqfile\n',
   'app.conf': 'requirepass zqzqconfig\nrocommunity zqzqsnmp\nnotify https://hooks.example.net/T1/zqzq8hook5k\n',
   id_rsa: '-----BEGIN PRIVATE KEY-----\nzqzqprivatekey\n-----END PRIVATE KEY-----\n',
   'setup.sh': `ip address add 10.0.0.2/24 dev eth1\n: zqzqcontext\ntc qdisc add dev eth1 root netem delay ${delayMs}ms\n`,
-  'local.conf': `zqzquntracked${delayMs} on\n`,
+  'local.conf': `greeting zqzquntracked${delayMs}\n`,
   'login.yml': `name: login
 lab: { file: lab.clab.yml, env: { API_TOKEN: zqzqlabenv } }
 params: { password: zqzqdefault, word: zqzqword${version}, dsn: 'redis://db' }
@@ -89,7 +89,7 @@ describe('the secrets of a lab and its scenario', function () {
   async function run(command: string | string[], expectedCode: number): Promise<string> {
     const argv = typeof command === 'string' ? command.split(' ') : command;
     const { code, stdout, stderr } = ['run', 'replay', 'why', 'debug', 'pcap', 'hunt', 'review'].includes(argv[0])
-      ? chaos(argv, path(), { env: { HOST_SECRET: 'zqzqhost' } })
+      ? chaos(argv, path(), { env: { HOST_SECRET: 'zqzqhost', HOST_GREETING: 'zqzqgreeting' } })
       : await runInProcess(argv, path());
     const output = stdout + stderr;
     assert.equal(code, expectedCode, `${argv.join(' ')}\n${output}`);
@@ -121,7 +121,19 @@ describe('the secrets of a lab and its scenario', function () {
     const logs = readdirSync(join(path(), directory, 'logs/left')).map((name) =>
       read(`${directory}/logs/left/${name}`),
     );
-    for (const name of ['env', 'envfile', 'labenv', 'file', 'config', 'snmp', 'privatekey', '8hook5k', '4env7x']) {
+    for (const name of [
+      'env',
+      'plain',
+      'untracked',
+      'envfile',
+      'labenv',
+      'file',
+      'config',
+      'snmp',
+      'privatekey',
+      '8hook5k',
+      '4env7x',
+    ]) {
       assert.ok(logs.join().includes(`zqzq${name}`), `the lab did not print zqzq${name}`);
     }
     for (const line of LOG_LINES) assert.ok(read(`${directory}/report.html`).includes(line), line);

@@ -18,7 +18,7 @@ export function hashSteps(context: PlanContext, files: ReadonlyMap<string, strin
   for (const [name, members] of Object.entries(context.scenario.data.groups ?? {})) {
     groups.set(name, toChecksum(members.map((member) => groups.get(member) ?? member)));
   }
-  const secrets = findScenarioSecrets(context.scenario, context.params);
+  const secrets = findScenarioSecrets(context.scenario, context.params, context.topology.secrets?.values);
   const maskSecrets = createSettingsMasker(secrets, context.topology);
   const params = new Map(
     [...context.params].map(([name, value]) => [name, secrets.isSecretParam(name) ? MASK : value]),

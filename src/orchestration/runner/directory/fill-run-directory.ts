@@ -9,7 +9,6 @@ import { isSameBoundCopy, normalizeBoundFiles } from '../bound/bound-files.ts';
 import type { ClientContext } from '../caller.ts';
 import { hashRunSources } from './run-sources.ts';
 import { OWNER_ONLY_MODE, prepareRunDirectory, writeRunFile } from './run-directory.ts';
-import { readFileSecrets } from './read-run-secrets.ts';
 
 /**
  * Returns true if a stored run used the same plan, and the same content in the files that are mounted into nodes. File
@@ -70,13 +69,9 @@ export function fillRunDirectory(
   };
   // A run with a pause gets no input checksums, because the user may change the lab manually during the pause.
   const hasReproducibleInputs = runFields.pauseAt === null;
-  const hashed = hasReproducibleInputs
+  const run = hasReproducibleInputs
     ? { ...runFile, sources: hashRunSources(runFile, join(directory, 'lab')) }
     : runFile;
-  const { secrets } = readFileSecrets(hashed, directory);
-  const planText = secrets.length === 0 ? '' : JSON.stringify([plan.steps, plan.probes, plan.observers, plan.params]);
-  const fileSecrets = secrets.filter((secret) => planText.includes(JSON.stringify(secret).slice(1, -1)));
-  const run = fileSecrets.length === 0 ? hashed : { ...hashed, fileSecrets };
   writeRunFile(directory, run);
   return { directory, run };
 }

@@ -4,14 +4,14 @@ import { getOrCreate } from '../../../base/collections/maps.ts';
 import { attempt } from '../../../base/errors/catch-error.ts';
 import { readOrDefault, readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import { isCredentialName, isDescriptiveName, isSecretValue, isSetting } from '../../../base/text/secret-names.ts';
-import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { findInSettings, listSecretPaths } from '../../../experiment/secrets/find-in-data.ts';
 import { findGeneratedWords, findSecrets, isPlaceholder } from '../../../experiment/secrets/find-in-text.ts';
-import { findSuspects, looksLikePassword } from '../../../experiment/secrets/suspect-words.ts';
+import { findPrivateValues, listStatements } from '../../../experiment/secrets/private-values.ts';
 import { readYaml } from '../../../input/scenario/yaml/yaml.ts';
+import { planCopies } from '../../../model/topology/plan-copies.ts';
 import { listNodesWithSetup, type Topology } from '../../../model/topology/topology.ts';
 import { RunSecrets, type FileSecrets, type SecretSource } from '../../../results/report/secrets/run-secrets.ts';
-import { walkBoundEntries, type BoundEntry } from '../bound/bound-entries.ts';
+import { walkBoundEntries, withoutSpecialFiles, type BoundEntry } from '../bound/bound-entries.ts';
 
 /** A larger file is not a configuration file. */
 const MAX_CONFIGURATION_BYTES = 2 ** 20;
@@ -20,28 +20,25 @@ const MAX_SECRET_BYTES = 2 ** 16;
 const PROGRAM_FILE = /\.(?:py|[cm]?[jt]s|go|rb|rs|c|h|java|php|pl|lua|md|html)$/u;
 const COMMAND_FILE = /\.(?:(?:ba)?sh|sql|conf|cfg|cnf)$/u;
 const DATA_FILE = /\.(?:ya?ml|json)$/u;
+/** More untracked files in a directory, or larger ones, are generated, and are not the user's private settings. */
+const MAX_PRIVATE_FILES = 20;
 
 /**
  * Finds the secrets of a run, including those in its mounted files.
  * @param directory the run directory. A plan that has not run yet needs none.
  */
-export function readRunSecrets(run: SecretSource & Pick<RunFile, 'sources'>, directory = '.'): RunSecrets {
-  return new RunSecrets(run, readFileSecrets(run, directory));
+export function readRunSecrets(run: SecretSource, directory?: string): RunSecrets {
+  return new RunSecrets(run, readFileSecrets(run.plan.topology, directory));
 }
 
-/** The runs of a batch or a search mount the same files. */
-let latest: { readonly key: string; readonly secrets: FileSecrets } | undefined;
+type FileFindings = Pick<FileSecrets, 'secrets' | 'generatedWords'>;
 
-export function readFileSecrets({ plan, sources }: Pick<RunFile, 'plan' | 'sources'>, directory: string): FileSecrets {
-  const key = `${sources?.files} ${sources?.topology}`;
-  if (latest?.key === key) return latest.secrets;
-  const secrets = scanFiles(plan.topology, directory);
-  // A shared run may lack its copies, so an empty result says nothing about other runs.
-  if (sources?.files !== undefined && secrets.fileCount > 0) latest = { key, secrets };
-  return secrets;
-}
+/** The findings of the last call, by the name and the text of each file. The runs of a batch mount the same files. */
+let latestFindings: ReadonlyMap<string, FileFindings> = new Map();
 
-function scanFiles(topology: Topology, directory: string): FileSecrets & { readonly fileCount: number } {
+/** @param runDirectory the directory with the copies of the files, if the lab refers to those */
+export function readFileSecrets(topology: Topology, runDirectory?: string): FileSecrets {
+  const directory = runDirectory ?? '.';
   const filesBySource = new Map<string, readonly BoundEntry[]>();
   const inSecretFiles = listNodesWithSetup(topology).flatMap(({ binds, env }) => {
     const declaredPaths = [...listSecretPaths(env), ...(topology.secrets?.paths ?? [])];
@@ -55,17 +52,42 @@ function scanFiles(topology: Topology, directory: string): FileSecrets & { reado
       }),
     );
   });
-  const found = [...filesBySource.values()].flat().map(({ path }) => {
-    const text = readText(path);
-    const suspects = findSuspects(text).filter(looksLikePassword);
-    return { secrets: findInFile(path, text), words: findGeneratedWords(text), suspects };
+  const isTracked = createTrackedTest(topology, runDirectory !== undefined);
+  const findings = new Map<string, FileFindings>();
+  const files = [...filesBySource].flatMap(([source, entries]) => {
+    const untracked = new Set(entries.filter(({ relativePath }) => !isTracked(source, relativePath)));
+    return entries.map((entry) => {
+      const { path } = entry;
+      const text = readText(path);
+      const key = `${basename(path)}\n${text}`;
+      const find = (): FileFindings =>
+        latestFindings.get(key) ?? { secrets: findInFile(path, text), generatedWords: findGeneratedWords(text) };
+      const isPrivate = untracked.has(entry) && untracked.size <= MAX_PRIVATE_FILES && text.length <= MAX_SECRET_BYTES;
+      return { path, text, isPrivate, ...getOrCreate(findings, key, find) };
+    });
   });
+  latestFindings = findings;
+  const privateFiles = files.filter(({ isPrivate }) => isPrivate);
   return {
-    secrets: unique([...inSecretFiles, ...found.flatMap(({ secrets }) => secrets)]),
-    generatedWords: unique(found.flatMap(({ words }) => words)),
-    suspects: unique(found.flatMap(({ suspects }) => suspects)),
-    fileCount: found.length,
+    secrets: unique([...inSecretFiles, ...files.flatMap(({ secrets }) => secrets)]),
+    generatedWords: unique(files.flatMap(({ generatedWords }) => generatedWords)),
+    privateValues: unique(privateFiles.flatMap(({ path, text }) => findPrivateValues(text, isScript(path, text)))),
+    privateLines: privateFiles.flatMap(({ text }) => listStatements(text)),
+    publicTexts: files.flatMap(({ text, isPrivate }) => (isPrivate ? [] : text)),
   };
+}
+
+/** If Git tracks no file of a lab, nothing sets one of them apart, and all count as tracked. */
+function createTrackedTest(topology: Topology, hasCopies: boolean): (source: string, relativePath: string) => boolean {
+  if (topology.trackedFiles === undefined) return () => true;
+  const tracked = new Set(topology.trackedFiles.copies);
+  const copies = hasCopies ? [] : planCopies(withoutSpecialFiles(topology)).copies;
+  const copiesBySource = new Map(copies.map(({ from, to }) => [from, to]));
+  return (source, relativePath) => tracked.has(join(copiesBySource.get(source) ?? source, relativePath));
+}
+
+function isScript(path: string, text: string): boolean {
+  return PROGRAM_FILE.test(path) || /\.(?:ba)?sh$/u.test(path) || text.startsWith('#!');
 }
 
 function findInFile(path: string, text: string): readonly string[] {
@@ -77,7 +99,10 @@ function findInFile(path: string, text: string): readonly string[] {
 /** In `connect(password=current)`, the value is a variable, unless a string has it too. */
 function findInProgram(text: string): readonly string[] {
   const strings = text.match(/"[^"\n]*"|'[^'\n]*'|`[^`]*`/gu)?.join('\n') ?? '';
-  return findSecrets(text, 'log').filter((secret) => !/^[a-z_.]+$/iu.test(secret) || strings.includes(secret));
+  const named = findSecrets(text, 'log').filter((secret) => !/^[a-z_.]+$/iu.test(secret) || strings.includes(secret));
+  // A call such as `getenv("DB_PASSWORD", "Walnut27")` assigns nothing.
+  const afterKeyword = findSecrets(text, 'config').filter((secret) => /\d/u.test(secret) && strings.includes(secret));
+  return [...named, ...afterKeyword];
 }
 
 /** Returns the secrets in a file such as `password.txt`, `.pgpass` or `tls.key`, or in a directory such as `secrets`. */

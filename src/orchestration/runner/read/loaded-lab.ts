@@ -5,6 +5,8 @@ export interface LoadedLab {
   readonly text: string;
   /** The files that `text` joins, if the lab has several. */
   readonly textFiles?: readonly string[];
+  /** The texts of the other files that were read, such as files of variables, by their paths. */
+  readonly sideFiles?: ReadonlyMap<string, string>;
   /** The variables that the lab reads, unless `text` shows them all. */
   readonly variables?: readonly string[];
   readonly topology: Topology;

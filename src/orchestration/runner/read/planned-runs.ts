@@ -3,11 +3,18 @@ import { WORST_CASE_VARIANT } from '../../../experiment/run-file/worst-case.sche
 import { expandSweep, type SweepCell, type SweepOptions } from '../../../input/scenario/sweep.ts';
 import type { RunRequest } from '../run.ts';
 import { InputCache } from './input-cache.ts';
-import { planScenario, type LabInputs } from './read-plan.ts';
+import { readLab } from './read-lab.ts';
+import { locateScenarioLab, planScenario, type LabInputs } from './read-plan.ts';
+import { withScenarioSecrets } from './with-secrets.ts';
+import { attempt } from '../../../base/errors/catch-error.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { mapValues } from '../../../base/collections/map-values.ts';
 import { isMasked } from '../../../base/text/secret-names.ts';
-import { findScenarioSecrets, findSweptSecret } from '../../../experiment/secrets/scenario-secrets.ts';
+import {
+  findScenarioSecrets,
+  findSweptSecret,
+  listOutsideValues,
+} from '../../../experiment/secrets/scenario-secrets.ts';
 
 /** Identifies one run of a batch in messages and reports: a scenario with a seed and parameters. */
 export interface RunIdentity {
@@ -92,10 +99,23 @@ const variantsByParams = new WeakMap<SweepCell['params'], readonly string[]>();
 function formatVariant(scenario: Scenario, { params, values }: SweepCell): readonly string[] {
   if (Object.keys(params).length === 0) return [];
   if (!variantsByParams.has(params)) {
-    const secrets = findScenarioSecrets(scenario, values);
+    const secrets = findScenarioSecrets(scenario, values, readLabSecrets(scenario, values));
     variantsByParams.set(params, formatAssignments(mapValues(params, (text, name) => secrets.formatParam(name, text))));
   }
   return variantsByParams.get(params)!;
+}
+
+/** A run gets its name before it is planned, but only the lab may show that a value from `--set` is a password. */
+function readLabSecrets(scenario: Scenario, set: SweepCell['values']): readonly string[] | undefined {
+  const texts = [...set.values()].filter((value) => typeof value === 'string');
+  if (listOutsideValues(scenario.written, texts).length === 0) return undefined;
+  // Planning reports the errors of a lab.
+  return attempt(() => {
+    const lab = locateScenarioLab(scenario, { set });
+    if (lab === undefined) return undefined;
+    const { topology } = readLab(lab.path, lab.environment, undefined, lab.changes);
+    return withScenarioSecrets(topology, scenario, set).secrets?.values;
+  });
 }
 
 export function identifyRun(scenario: Scenario, cell: SweepCell): RunIdentity {

@@ -116,12 +116,18 @@ export function readLab(
   { readText = readUserFile, readTextIfExists = readTextFileIfExists }: LabFileReaders = {},
 ): LoadedLab {
   const text = readText(path, 'the lab file');
+  const sideFiles = new Map<string, string>();
+  const readSideFile = (name: string): string | undefined => {
+    const content = readTextIfExists(name);
+    if (content !== undefined) sideFiles.set(name, content);
+    return content;
+  };
   const lab = withMaskedErrors(path, text, environment, () =>
-    parseLab(text, path, environment, driver, changes, host, readTextIfExists),
+    parseLab(text, path, environment, driver, changes, host, readSideFile),
   );
   const readSource = createSourceReader(path, text);
   const notHonoured = lab.topology.notHonoured.map((notice) => maskProblem(notice, readSource));
-  return { ...lab, topology: { ...lab.topology, notHonoured } };
+  return { ...lab, sideFiles, topology: { ...lab.topology, notHonoured } };
 }
 
 function withMaskedErrors<T>(

@@ -21,6 +21,7 @@ import { createSourceReader } from './source-reader.ts';
 import { findSecrets } from '../../../experiment/secrets/find-in-text.ts';
 import { findScenarioSecrets } from '../../../experiment/secrets/scenario-secrets.ts';
 import { withTrackedFiles } from './tracked-files.ts';
+import { withScenarioSecrets } from './with-secrets.ts';
 
 export const DEFAULT_SEED = 1;
 
@@ -78,7 +79,7 @@ async function planWithParams(source: Scenario, set: Params, inputs: PlanInputs)
   const labVariables = [scenario.lab, labEnvironment(scenario, set), resolveLabImages(scenario, set)];
   const { text, topology, variables } = await (cache?.readLab(labVariables, readCurrentLab) ?? readCurrentLab());
   checkVariantEnvironment(scenario, set, text, variables);
-  const plan = makePlan(scenario, topology, {
+  const plan = makePlan(scenario, withScenarioSecrets(topology, source, set), {
     seed: inputs.seed ?? DEFAULT_SEED,
     set,
     listServices: listNodeServices,

@@ -1,24 +1,35 @@
 import { realpathSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { tryRun } from '../../../base/linux/process/try-run.ts';
+import { addSecrets } from '../../../experiment/secrets/find-in-data.ts';
+import { listAssignments, listPrivateValues } from '../../../experiment/secrets/private-values.ts';
 import { planCopies } from '../../../model/topology/plan-copies.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import { withoutSpecialFiles } from '../bound/bound-entries.ts';
 import type { LoadedLab } from './read-lab.ts';
+import { selectUsed } from './with-secrets.ts';
 
-/** Records which of a lab's files Git tracks. People keep secrets in the other files, so no page quotes them. */
+/**
+ * Records which of a lab's files Git tracks, and the values that come from other files or from the environment. People
+ * keep their secrets there, so no output quotes them.
+ */
 export async function withTrackedFiles(lab: LoadedLab): Promise<LoadedLab> {
-  const { topology, textFiles = [topology.file] } = lab;
+  const { textFiles = [lab.topology.file], sideFiles = new Map<string, string>() } = lab;
   const labFiles = textFiles.map(toRealPath);
-  const copies = planCopies(withoutSpecialFiles(topology)).copies.map(({ from, to }) => ({
+  const copies = planCopies(withoutSpecialFiles(lab.topology)).copies.map(({ from, to }) => ({
     from: toRealPath(from),
     to,
   }));
   const tracked = await withoutUntrackedTargets(
-    await listTrackedFiles([...labFiles, ...copies.map(({ from }) => from)]),
+    await listTrackedFiles([...labFiles, ...sideFiles.keys().map(toRealPath), ...copies.map(({ from }) => from)]),
   );
-  if (tracked.length === 0) return lab;
+  // Without Git, only its name shows that a file is kept apart from the lab.
+  const privateTexts = [...sideFiles].flatMap(([path, text]) =>
+    (tracked.length === 0 ? /\benv\b/u.test(basename(path)) : !tracked.includes(toRealPath(path))) ? text : [],
+  );
+  const topology = addSecrets(lab.topology, { privateValues: findPrivateVariables(lab, privateTexts) });
+  if (tracked.length === 0) return { ...lab, topology };
   const copiesBySource = Map.groupBy(copies, ({ from }) => from);
   const listCopies = (file: string, source: string): readonly string[] => [
     ...(copiesBySource.get(source) ?? []).map(({ to }) => join(to, relative(source, file))),
@@ -29,6 +40,21 @@ export async function withTrackedFiles(lab: LoadedLab): Promise<LoadedLab> {
     copies: tracked.flatMap((file) => listCopies(file, file)),
   };
   return { ...lab, topology: { ...topology, trackedFiles } };
+}
+
+function findPrivateVariables(
+  { text, variables = [], topology }: LoadedLab,
+  files: readonly string[],
+): readonly string[] {
+  const names = new Set([
+    ...(text.match(/\w+/gu) ?? []),
+    ...variables,
+    ...topology.nodes.flatMap(({ env }) => Object.keys(env)),
+  ]);
+  const fromEnvironment = Object.entries(process.env).flatMap(([name, value = '']) =>
+    names.has(name) ? [[name, value] as const] : [],
+  );
+  return selectUsed(topology, listPrivateValues([...fromEnvironment, ...files.flatMap(listAssignments)]));
 }
 
 /** A node gets the target of a symbolic link, and a tracked link can lead to a file that is not tracked. */

@@ -1,7 +1,17 @@
-import { unique } from '../../../base/collections/lists.ts';
+import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
-import { findInSettings } from '../../../experiment/secrets/find-in-data.ts';
+import {
+  addSecrets,
+  findInSettings,
+  findLabSecrets,
+  listLabNames,
+  withoutNames,
+} from '../../../experiment/secrets/find-in-data.ts';
+import { listOutsideValues } from '../../../experiment/secrets/scenario-secrets.ts';
+import type { Params } from '../../../input/scenario/params.ts';
+import type { Scenario } from '../../../input/scenario/read-scenario.ts';
+import { readFileSecrets } from '../directory/read-run-secrets.ts';
 
 /** Matches `$NAME`, `${NAME}` and `${NAME:-default}`. */
 const VARIABLE = /\$\{?(\w+)(?::?[-=]([^${}\n]*)\})?/gu;
@@ -24,8 +34,28 @@ export function withSecrets(
   candidates: readonly string[],
   paths: readonly string[] = [],
 ): Topology {
-  // A variable in a comment must not bring its value into the plan.
-  const stored = candidates.length === 0 ? '' : JSON.stringify(topology);
-  const values = unique(candidates).filter((value) => stored.includes(JSON.stringify(value).slice(1, -1)));
-  return values.length + paths.length === 0 ? topology : { ...topology, secrets: { values, paths: unique(paths) } };
+  return addSecrets(topology, { values: selectUsed(topology, candidates), paths });
+}
+
+/** A variable in a comment must not bring its value into the plan. */
+export function selectUsed(topology: Topology, values: readonly string[]): readonly string[] {
+  const stored = values.length === 0 ? '' : JSON.stringify(topology);
+  return values.filter((value) => stored.includes(JSON.stringify(value).slice(1, -1)));
+}
+
+/** Many plans share one lab. */
+const listMountedSecrets = memoizeByIdentity((topology: Topology) => readFileSecrets(topology).secrets);
+
+/**
+ * Records the lab's secrets that a scenario or its parameters have too, perhaps in a place that does not reveal them.
+ * They then stay out of the run's name and of the checksums of its steps.
+ */
+export function withScenarioSecrets(topology: Topology, { written }: Scenario, params: Params): Topology {
+  const texts = [...params.values()].filter((value) => typeof value === 'string');
+  const outside = listOutsideValues(written, texts);
+  const values = [
+    ...listMountedSecrets(topology).filter((secret) => [written.text, ...texts].some((text) => text.includes(secret))),
+    ...(outside.length === 0 ? [] : findLabSecrets(topology).filter((secret) => outside.includes(secret))),
+  ];
+  return addSecrets(topology, { values: values.length === 0 ? [] : withoutNames(values, listLabNames(topology)) });
 }

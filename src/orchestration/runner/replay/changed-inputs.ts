@@ -73,9 +73,10 @@ function compareInputs(before: RunInputs, after: RunInputs, withDiffs: boolean):
     if (previous?.digest === current?.digest) continue;
     const name = current?.name ?? previous?.name ?? key;
     const change = previous === undefined ? 'added' : current === undefined ? 'removed' : 'changed';
-    // The scenario is masked by its structure.
-    const maskLine = (line: string): string => (key === 'scenario' ? line : after.secrets.maskChangedLine(line, name));
-    const diff = withDiffs && createDiff(name, previous, current, mask, maskLine);
+    // The scenario is already masked by its structure.
+    const maskLine = (line: string): string =>
+      key === 'scenario' ? mask(line) : before.secrets.mask(after.secrets.maskChangedLine(line, name));
+    const diff = withDiffs && createDiff(name, previous, current, maskLine);
     files.set(name, { name, change, ...(diff !== false && { diff }) });
   }
   const names = new Set([afterRun, beforeRun].flatMap(({ plan }) => Object.keys(plan.params)));
@@ -137,20 +138,19 @@ function createDiff(
   name: string,
   before: InputFile | undefined,
   after: InputFile | undefined,
-  mask: (text: string) => string,
   maskLine: (line: string) => string,
 ): string {
   if ([before, after].some((file) => file?.isQuotable === false)) {
     return `${name}: the changes are not shown, because Git does not track this file\n`;
   }
-  const [from, to] = [before, after].map((file) => (file === undefined ? '' : file.text && mask(file.text)));
+  const [from, to] = [before, after].map((file) => (file === undefined ? '' : file.text));
   if (from === undefined || to === undefined) return `${name}: binary or larger than 1 MiB\n`;
   if (`${from}${to}`.includes('PRIVATE KEY-----')) return `${name}: contains a private key\n`;
   if (from === to && from !== '') return `${name}: only a secret has changed\n`;
   const options = { context: 0, maxEditLength: MAX_DIFF_LINES, headerOptions: FILE_HEADERS_ONLY };
   const patch = createTwoFilesPatch(`before/${name}`, `after/${name}`, from, to, undefined, undefined, options);
   if (patch === undefined) return `${name}: more than ${MAX_DIFF_LINES} lines differ\n`;
-  // Uncertain words are masked after the comparison, so their lines still appear as changed. Two lines name the files.
+  // The first two lines name the files.
   return patch
     .split('\n')
     .map((line, i) => (i >= 2 && /^[-+]/u.test(line) ? line.charAt(0) + maskLine(line.slice(1)) : line))

@@ -3,115 +3,108 @@ import { suggestsCredentials } from '../../../base/text/secret-names.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import {
+  addSecrets,
   findInSettings,
   findLabSecrets,
   guessLabSecrets,
   listLabNames,
-  listLinkNames,
   maskByKey,
   withoutNames,
 } from '../../../experiment/secrets/find-in-data.ts';
-import { findGeneratedWords, findSecrets, findUnusualWords } from '../../../experiment/secrets/find-in-text.ts';
-import { createMasker, maskData, maskRanges, type Masker } from '../../../experiment/secrets/masker.ts';
+import { findGeneratedWords, findSecretRanges, findSecrets } from '../../../experiment/secrets/find-in-text.ts';
+import { joinCommand, listCommands } from '../../../experiment/secrets/lab-commands.ts';
+import { createMasker, maskData, type Masker, type QuotedTexts } from '../../../experiment/secrets/masker.ts';
+import { findPrivateRanges } from '../../../experiment/secrets/private-values.ts';
 import { ScenarioSecrets } from '../../../experiment/secrets/scenario-secrets.ts';
 import { createSettingsMasker } from '../../../experiment/secrets/settings-masker.ts';
-import {
-  findSuspectRanges,
-  findSuspects,
-  findSuspectsByArgument,
-  findSuspectsInCommand,
-  listCommands,
-  looksLikePassword,
-} from '../../../experiment/secrets/suspect-words.ts';
 import { formatParamValue } from '../../../input/scenario/params.ts';
 import { parseScenario } from '../parse-scenario.ts';
 
 /** A run, or a request for one. */
-export type SecretSource = Pick<RunFile, 'plan' | 'scenarioText' | 'labText' | 'fileSecrets'> &
-  Partial<Pick<RunFile, 'command'>>;
+export type SecretSource = Pick<RunFile, 'plan' | 'scenarioText' | 'labText'> & Partial<Pick<RunFile, 'command'>>;
 
 /** The secrets in the files that a lab mounts. */
 export interface FileSecrets {
   readonly secrets: readonly string[];
   /** The words that look like secrets, but have no keyword before them. */
   readonly generatedWords: readonly string[];
-  /** The words that look like passwords and follow a word about credentials. */
-  readonly suspects: readonly string[];
+  /** The values and the lines of the files that Git does not track. */
+  readonly privateValues: readonly string[];
+  readonly privateLines: readonly string[];
+  /** The texts of the other files. */
+  readonly publicTexts: readonly string[];
 }
+
+const NO_FILES: FileSecrets = { secrets: [], generatedWords: [], privateValues: [], privateLines: [], publicTexts: [] };
 
 /** The secrets of one run. Everything that is meant for sharing passes through `mask` or `maskData`. */
 export class RunSecrets {
   readonly mask: Masker;
   readonly #run: SecretSource;
   readonly #scenario: ScenarioSecrets;
-  readonly #names: ReadonlySet<string>;
+  readonly #isName: (word: string) => boolean;
+  readonly #quoted: QuotedTexts;
 
-  constructor(run: SecretSource, files: FileSecrets = { secrets: [], generatedWords: [], suspects: [] }) {
-    const { plan, labText, command = [] } = run;
+  constructor(run: SecretSource, files = NO_FILES) {
+    const { plan, labText, scenarioText, command = [] } = run;
     const { topology } = plan;
-    const scenario = new ScenarioSecrets(parseScenario(run), mapValues(plan.params, formatParamValue));
+    const params = mapValues(plan.params, formatParamValue);
+    const scenario = new ScenarioSecrets(parseScenario(run), params, topology.secrets?.values);
+    const labNames = new Set(listLabNames(topology));
     this.#run = run;
     this.#scenario = scenario;
+    this.#isName = (word) => labNames.has(word);
     const secrets = [
       ...scenario.listSecrets(),
-      ...findInSettings([...plan.probes, ...plan.observers].map(({ params }) => params)),
+      ...findInSettings([...plan.probes, ...plan.observers].map((watch) => watch.params)),
       ...findLabSecrets(topology),
       ...findSecrets(labText, 'config'),
       ...files.secrets,
-      ...(run.fileSecrets ?? []),
     ];
-    const names = [plan.file, ...scenario.listNames(), ...listLabNames(topology)];
-    // The history identifies runs and results by these texts, so a guess must not change them.
-    const publicText = [...names, ...listLinkNames(topology), ...this.#maskAssignments(command)].join('\n');
     const guesses = [
       ...guessLabSecrets(topology),
       ...findGeneratedWords(labText),
       ...scenario.listGeneratedWords(),
       ...files.generatedWords,
     ];
-    const publicWords = new Set(findUnusualWords(publicText));
-    this.#names = new Set([...topology.nodes.map(({ name }) => name), ...listLinkNames(topology)]);
-    const commands = new Map(
-      listCommands([plan.steps, plan.probes, plan.observers, topology.nodes])
-        .map((words) => [words.join(' '), findSuspectsInCommand(words, { names: this.#names })] as const)
-        .filter(([, ranges]) => ranges.length > 0),
-    );
-    const suspects = [
-      ...[...commands].flatMap(([text, ranges]) => ranges.map((range) => text.slice(...range))),
-      ...findSuspects(labText, { names: this.#names }),
-      ...files.suspects,
+    const names = [plan.file, ...scenario.listNames(), ...labNames];
+    // The history identifies runs and results by these texts, so a guess must not change them.
+    const identity = [...names, ...this.#maskAssignments(command)];
+    const isInIdentity = createWordTest(identity);
+    const isPublic = createWordTest([...identity, scenarioText, labText, ...files.publicTexts]);
+    const privateValues = [...(topology.secrets?.privateValues ?? []), ...files.privateValues];
+    const quoted = [
+      ...files.privateLines.map((line) => [line, findPrivateRanges(line, { isPublic })] as const),
+      ...listCommands([plan.steps, plan.probes, plan.observers, topology.nodes]).map(
+        (words) =>
+          [words.join(' '), findSecretRanges(joinCommand(words), 'quote', { isPublic: this.#isName })] as const,
+      ),
     ];
+    this.#quoted = new Map(quoted.filter(([, ranges]) => ranges.length > 0));
     this.mask = createMasker(
-      withoutNames(secrets, names),
-      [
-        ...guesses.filter((word) => !publicWords.has(word)),
-        ...suspects.filter((word) => looksLikePassword(word) && !publicText.includes(word)),
-      ],
-      commands,
+      [...withoutNames(secrets, names), ...privateValues.filter((value) => !isPublic(value))],
+      guesses.filter((word) => !isInIdentity(word)),
+      this.#quoted,
     );
   }
 
   maskData<T>(data: T): T {
-    return maskData(data, this.mask, (words) => {
-      // In the command that repeats a run, a file name such as user-login.yml must not hide the options after it.
-      if (words[0] === 'chaos') return words;
-      return findSuspectsByArgument(words, { names: this.#names }).map((ranges, i) => maskRanges(words[i]!, ranges));
-    });
+    return maskData(data, this.mask, this.#quoted);
   }
 
-  /** Masks the words that may be credentials in a changed line of a lab's file. The line has passed through `mask`. */
+  /** Masks a line of a lab's file for a diff. */
   maskChangedLine(line: string, file: string): string {
     const isCredentialFile = file
       .split('/')
       .at(-1)!
       .split('.')
-      .some((part) => !this.#names.has(part) && suggestsCredentials(part));
-    return maskRanges(line, findSuspectRanges(line, { names: this.#names, isCredentialFile }));
+      .some((part) => !this.#isName(part) && suggestsCredentials(part));
+    return this.mask(line, 'quote', { isPublic: this.#isName, isCredentialFile });
   }
 
   /** Returns the scenario file without its secrets. Each line keeps its number. */
   maskScenarioText(): string {
-    return this.mask(this.#scenario.maskText({ names: this.#names }), 'config');
+    return this.mask(this.#scenario.maskText({ isPublic: this.#isName }), 'config');
   }
 
   /** Returns a parameter's value as outputs show it. */
@@ -151,11 +144,8 @@ export class RunSecrets {
 
   /** Adds the secret parameters to the plan of a generated scenario, which may lack the steps that reveal them. */
   passOn(plan: Plan): Plan {
-    const { values = [], paths = [] } = plan.topology.secrets ?? {};
     const added = this.#scenario.listParamSecrets();
-    return added.length === 0
-      ? plan
-      : { ...plan, topology: { ...plan.topology, secrets: { values: [...values, ...added], paths } } };
+    return added.length === 0 ? plan : { ...plan, topology: addSecrets(plan.topology, { values: added }) };
   }
 
   /** Returns the plan for display. */
@@ -173,4 +163,11 @@ export class RunSecrets {
   #maskAssignments(command: readonly string[]): readonly string[] {
     return command.map((word, i) => (command[i - 1] === '--set' ? this.#scenario.formatAssignment(word) : word));
   }
+}
+
+/** Returns a test for whether these texts have all words of a value. Most runs never use it, so it is built lazily. */
+function createWordTest(texts: readonly string[]): (value: string) => boolean {
+  const toWords = (text: string): readonly string[] => text.match(/[\p{L}\p{N}]+/gu) ?? [];
+  let words: ReadonlySet<string> | undefined;
+  return (value) => toWords(value).every((word) => (words ??= new Set(toWords(texts.join('\n')))).has(word));
 }

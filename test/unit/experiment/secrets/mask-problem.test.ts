@@ -40,7 +40,7 @@ describe('a message about a line with a password', () => {
   }
 
   it('does not name a part of it as an unset variable, but names a real variable', () => {
-    write('app.env', 'API_TOKEN=ab$Herring1\n');
+    write('app.env', 'GREETING=ab$Herring1\n');
     const compose = `services:
   app:
     image: redis

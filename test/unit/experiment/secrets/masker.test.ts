@@ -85,10 +85,10 @@ describe('masking by syntax', () => {
 });
 
 describe('masking by value', () => {
-  it('masks a secret in the spellings of JSON, a shell, a URL and base64', () => {
+  it('masks a secret in the spellings of JSON, a shell, a URL, base64 and hexadecimal', () => {
     const secret = `it's "7" $a/b`;
     const spellings = [JSON.stringify(secret).slice(1, -1), secret.replace("'", `'\\''`), encodeURIComponent(secret)];
-    for (const text of [secret, ...spellings, btoa(secret).replace(/=+$/u, '')]) {
+    for (const text of [secret, ...spellings, btoa(secret).replace(/=+$/u, ''), Buffer.from(secret).toString('hex')]) {
       assert.equal(createMasker([secret])(`got ${text}.`), 'got ***.');
     }
   });

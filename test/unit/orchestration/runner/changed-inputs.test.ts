@@ -29,7 +29,10 @@ describe('findChangedInputs', () => {
     }
     execFileSync('git', ['init', '--quiet', lab]);
     execFileSync('git', ['-C', lab, 'add', '--', '.', ':!*.local']);
-    const { topology } = await withTrackedFiles({ topology: { file: join(lab, 'lab.clab.yml'), nodes, links: [] } });
+    const { topology } = await withTrackedFiles({
+      text: '',
+      topology: { file: join(lab, 'lab.clab.yml'), nodes, links: [] },
+    });
     const plan = { file: 'run.yml', topology, params, checks: [], probes: [], observers: [] };
     const runFields = {
       id: name,

@@ -182,6 +182,17 @@ describe('the definitions that the gate compares', () => {
     });
   }
 
+  for (const form of [
+    toStep('ctl, add-user, joe, X'),
+    toStep("sh, -c, 'cqlsh -u joe -p X && sync'"),
+    `params: { word: X }\n${toStep('ctl, login, joe, $word')}`,
+    'probes: { db: { command: { from: left, run: [ctl, login, joe, X] } } }\nexpect: [{ always: db.ok }]\n',
+  ]) {
+    it(`do not change with a password in an unknown command: ${form.replace(/probes: . ping.*/u, '').replaceAll('\n', ' ')}`, () => {
+      assert.deepEqual(define(form.replace('X', 'Walnut27')), define(form.replace('X', 'Tr0ub4dor-9xq')));
+    });
+  }
+
   it('change with any other word, even if it looks like a secret', () => {
     assert.notDeepEqual(define(toStep('deploy, a1b2c3d4x')), define(toStep('deploy, a1b2c3d4y')));
     assert.notDeepEqual(
@@ -194,7 +205,8 @@ describe('the definitions that the gate compares', () => {
       [toStep("sh, -c, 'FIRST_PASS=X true'"), 'quick', 'thorough'],
       [toStep('rabbitmqctl, change_password, X, herring'), 'alice', 'robert'],
       [toStep('ctl, reset-password, X, --force'), 'alice', 'robert'],
-      [toStep('ctl, add-user, joe, X'), 'Reader7x', 'Writer7x'],
+      [toStep('ctl, add-user, joe, X'), 'reader', 'writer'],
+      [`params: { peer: X }\n${toStep('ssh, -l, admin, $peer')}`, 'router10', 'router11'],
       [toProbe('headers: { Cookie: SERVERID=X }'), 'web1', 'web2'],
     ]) {
       assert.notDeepEqual(define(form.replace('X', before)), define(form.replace('X', after)), form);
