@@ -49,10 +49,11 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
   const batches: { startedAt: string; commandStartTimes: string[] }[] = [];
   // Most commands are a day apart, so their runs are described only if a command follows within the gap.
   let content: BatchContent | undefined;
-  let endMs = -Infinity;
+  let members: (readonly (RunEntry | NotRun)[])[] = [];
   for (const [invokedAt, attempts] of [...commands].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const batch = batches.at(-1);
-    const added = Date.parse(invokedAt) - endMs < MAX_GAP_MS ? describeCommand(attempts) : undefined;
+    const sinceMs = Date.parse(invokedAt) - MAX_GAP_MS;
+    const added = members.findLast((each) => endsAfter(each, sinceMs)) && describeCommand(attempts);
     if (batch && added && canJoin(added, (content ??= describeCommand(commands.get(batch.startedAt)!)))) {
       batch.commandStartTimes.push(invokedAt);
       for (const key of added.keys) content.keys.add(key);
@@ -60,12 +61,23 @@ export function groupIntoBatches(runs: readonly RunEntry[], notRun: readonly Not
     } else {
       batches.push({ startedAt: invokedAt, commandStartTimes: [invokedAt] });
       content = added;
-      endMs = -Infinity;
+      members = [];
     }
-    for (const attempt of attempts)
-      endMs = Math.max(endMs, 'outcome' in attempt ? getEndMs(attempt) : Date.parse(invokedAt));
+    members.push(attempts);
   }
   return batches;
+}
+
+/** Parsing the time of each run is slow, so the latest start and the longest duration are tested first. */
+function endsAfter(attempts: readonly (RunEntry | NotRun)[], timeMs: number): boolean {
+  const latest = { startedAt: attempts[0]!.invokedAt, wallMs: 0 };
+  for (const attempt of attempts) {
+    if (!('outcome' in attempt)) continue;
+    if (attempt.startedAt > latest.startedAt) latest.startedAt = attempt.startedAt;
+    latest.wallMs = Math.max(latest.wallMs, attempt.wallMs ?? 0);
+  }
+  const getEnd = (each: RunEntry | NotRun): number => ('outcome' in each ? getEndMs(each) : Date.parse(each.invokedAt));
+  return getEndMs(latest) > timeMs && attempts.some((attempt) => getEnd(attempt) > timeMs);
 }
 
 interface BatchContent {

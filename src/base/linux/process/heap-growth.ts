@@ -12,6 +12,11 @@ export function limitHeapGrowth(percent: number): void {
   setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
+/** Keeps V8's young generation at its current size. It would grow by 60 MB while a task builds up long-lived data. */
+export function freezeYoungGeneration(): void {
+  setFlagsFromString('--semi-space-growth-factor=1');
+}
+
 /**
  * Stops V8 from allocating objects directly in the old generation. It does so wherever most earlier objects survived a
  * minor collection. The items of long temporary lists then fill the heap until the next major collection.

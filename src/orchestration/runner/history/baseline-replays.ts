@@ -11,6 +11,7 @@ import { buildBaseline } from '../../../results/history/gate/baseline.ts';
 import { countRepeatedBatches } from '../../../results/history/gate/repeats.ts';
 import { listUsableRuns, type RunEntries, type RunEntry } from '../../../results/history/run-entry.ts';
 import { getVariantKey } from '../../../results/history/variant-key.ts';
+import type { HistoryIndex } from './history-index.ts';
 
 /** The results as the gate sees them, under their newest names. */
 export interface GateInput {
@@ -56,7 +57,11 @@ export function listForeignIds(runs: RunEntries): readonly string[] {
  * Returns the parts of a variant's runs that a gate can replay, if it tests a batch since `exactSince`, or the last one
  * before that time. Each part is followed by the batch at which the replay stops or goes on.
  */
-export function listReplays(runs: RunEntries, start: string, exactSince: string): readonly Replay[] {
+export function listReplays(
+  runs: RunEntries,
+  start: string,
+  { recentSince, exactSince }: Pick<HistoryIndex, 'recentSince' | 'exactSince'>,
+): readonly Replay[] {
   const all = groupRunsByBatch(runs.filter(({ invokedAt }) => invokedAt >= start));
   const earlier = all.filter(([run]) => run!.invokedAt < exactSince);
   const seedCount = countSeeds(listUsableRuns(all[0] ?? []));
@@ -69,10 +74,14 @@ export function listReplays(runs: RunEntries, start: string, exactSince: string)
     const counts = [last, otherChecksum, otherLab].map((tested) => countRepeatedBatches(batches, tested));
     return [1, ...counts].flatMap((count) => batches[batches.length - Math.max(1, count)]?.[0] ?? []);
   });
-  return unique(stops).map((stop) => {
-    const count = all.findIndex(([run]) => run === stop);
-    return { runs: all.slice(0, count).flat(), boundary: [...(all[count - 1] ?? []), ...all[count]!] };
-  });
+  const counts = unique(stops).map((stop) => all.findIndex(([run]) => run === stop));
+  // An index leaves out no recent batch, so one replay that reaches those batches stands for all longer ones.
+  const shortestRecent = Math.min(...counts.filter((count) => all[count]![0]!.invokedAt >= recentSince));
+  return counts
+    .filter((count) => count <= shortestRecent)
+    .map((count) => {
+      return { runs: all.slice(0, count).flat(), boundary: [...(all[count - 1] ?? []), ...all[count]!] };
+    });
 }
 
 export interface Replay {

@@ -218,7 +218,7 @@ function findReplaceable(
   const replays = variants.flatMap(({ runs, starts }) =>
     unique([...starts, ...(isGated ? [] : [findLastEdit(runs)])])
       .filter((start) => start < recentSince)
-      .flatMap((start) => listReplays(runs, start, exactSince)),
+      .flatMap((start) => listReplays(runs, start, { recentSince, exactSince })),
   );
   const states = replays.flatMap(({ runs }) =>
     tolerances.map((tolerance) => ({ runs, tolerance, expected: describeState(runs, records, tolerance) })),

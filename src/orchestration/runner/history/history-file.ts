@@ -26,7 +26,7 @@ import { tryLock } from '../../../base/linux/fs/file-lock.ts';
 import { writeFileWithPathInError } from '../../../base/linux/fs/full-disk.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import { resumeOptimizer } from '../../../base/linux/process/optimizer.ts';
-import { limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
+import { disablePretenuring, freezeYoungGeneration, limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
 import {
   findIndex,
   INDEX_PREFIX,
@@ -137,7 +137,11 @@ export function readHistoryLines(directory: string, isWhole = false): HistoryLin
         if (!lines.lacksSharedRecord) return (lastIndexed = { stamp, lines }).lines;
       }
       resumeOptimizer();
-      if (size > LARGE_HISTORY_BYTES) limitHeapGrowth(LARGE_HISTORY_HEAP_GROWTH_PERCENT);
+      if (size > LARGE_HISTORY_BYTES) {
+        limitHeapGrowth(LARGE_HISTORY_HEAP_GROWTH_PERCENT);
+        freezeYoungGeneration();
+        disablePretenuring();
+      }
       return parseLines([readLines(fd, { start: 0, end: size })]);
     });
   });
@@ -205,7 +209,7 @@ function parseLines(
       places.set(record.notRun, { start, end });
       assignPendingLines(record.notRun.invokedAt);
     } else if (record.batch !== undefined && matches(batchRecordSchema, record.batch)) {
-      records.push({ ...record.batch, checks: record.batch.checks.map(upgradeBatchCheck) });
+      records.push(toBatchRecord(record.batch, sharer));
       places.set(records.at(-1)!, { start, end });
     } else if (typeof record.id === 'string' && matches(sharedRunFieldsSchema, record.kind)) {
       sharedRecords.set(record.id, { place: { start, end }, toEntry: createEntryFactory(record.kind, sharer) });
@@ -242,6 +246,14 @@ function parseLines(
     end: { end: size, endLine: lineNumber },
     lacksSharedRecord,
   };
+}
+
+/** The records of a scenario have the same texts night after night. */
+function toBatchRecord(stored: BatchRecord, { shareText }: Sharer): BatchRecord {
+  const checks = stored.checks.map((check) =>
+    upgradeBatchCheck(Object.assign(check, { reason: shareText(check.reason) })),
+  );
+  return Object.assign(stored, { checks, invokedAt: shareText(stored.invokedAt) });
 }
 
 /** Appends an index that selects the given values of `stored`. */

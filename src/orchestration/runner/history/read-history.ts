@@ -23,7 +23,7 @@ import { listDefinitions } from '../../../results/report/sections/definitions.ts
 import { describeMissingPart } from '../../../results/report/report-claims.ts';
 import { REPORT_SCHEMA } from '../../../results/report/report.schema.ts';
 import type { Report } from '../../../results/report/report.ts';
-import { holdsRun, isSummaryDirectory } from '../bound/bound-entries.ts';
+import { holdsRun, RUN_SUMMARY_FILE } from '../bound/bound-entries.ts';
 import { readHistoryLines, runIdentity, type HistoryLines, type HistoryRunLine } from './history-file.ts';
 import { GENERATED_RESULTS_MARKERS, GENERATED_RESULTS_PAGES } from '../directory/output-names.ts';
 import {
@@ -112,11 +112,14 @@ function mergeHistory(
   const cachedByDirectory = new Map<string, HistoryRunLine>();
   for (const line of [...storedLines.runs.values(), ...cachedLines])
     if (line.run.isGone !== true && line.isKept !== true) cachedByDirectory.set(line.run.directory, line);
-  const { runs, tables, gatePages, pages } = scanDirectory(directory, cachedByDirectory);
+  const unchanged = new Set(
+    cachedByDirectory.values().flatMap((line) => (hasSameReport(directory, line) ? [line.run.directory] : [])),
+  );
+  const { runs, tables, gatePages, pages } = scanDirectory(directory, unchanged);
   const shareFields = createEntrySharer();
   const foundLines = runs.flatMap((relativePath) => {
     const cachedLine = cachedByDirectory.get(relativePath);
-    const line = readRun(directory, relativePath, cachedLine);
+    const line = unchanged.has(relativePath) ? cachedLine : readRun(directory, relativePath, cachedLine);
     return line === undefined || line === cachedLine ? (line ?? []) : { ...line, run: shareFields(line.run) };
   });
   const applyDistrust = createDistrustFilter(records);
@@ -217,6 +220,13 @@ function originalDirectory(directory: string): string {
   return basename(parent) === 'previous' ? join(dirname(parent), basename(directory)) : directory;
 }
 
+/** Most directories have a finished run that was read before. One system call shows that. */
+function hasSameReport(root: string, { run, stamp }: HistoryRunLine): boolean {
+  const [name = ''] = stamp.split(' ', 1);
+  const isFinal = name === RUN_SUMMARY_FILE || (name === 'report.json' && run.report === 'report.html');
+  return isFinal && fileStamp(`${root}/${run.directory}/${name}`) === stamp;
+}
+
 function readRun(
   root: string,
   relativePath: string,
@@ -313,24 +323,21 @@ function fileStamp(path: string): string | undefined {
 /** Finds the run directories, the batch tables, and the possible pages of hunts and reviews below a directory. */
 function scanDirectory(
   root: string,
-  cachedByDirectory: ReadonlyMap<string, HistoryRunLine>,
+  knownRuns: ReadonlySet<string>,
 ): { readonly runs: string[]; readonly tables: string[]; readonly gatePages: string[]; readonly pages: string[] } {
   const runs: string[] = [];
   const tables: string[] = [];
   const gatePages: string[] = [];
   const pages: string[] = [];
   const visit = (relativePath: string, depth: number): void => {
-    const path = join(root, relativePath);
-    const isRun = cachedByDirectory.has(relativePath)
-      ? isFile(join(path, 'run.json')) || isSummaryDirectory(path)
-      : holdsRun(path);
-    if (isRun) runs.push(relativePath);
+    const path = `${root}/${relativePath}`;
+    if (knownRuns.has(relativePath) || holdsRun(path)) runs.push(relativePath);
     // The runs of a hunt or a review are no results of the user's scenarios.
     else if (depth > 0 && GENERATED_RESULTS_MARKERS.some((name) => isFile(join(path, name)))) {
       pages.push(...GENERATED_RESULTS_PAGES.map((name) => join(relativePath, name)));
     } else if (depth <= MAX_DEPTH) {
       for (const entry of readEntries(root, relativePath)) {
-        const next = join(relativePath, entry.name);
+        const next = relativePath === '' ? entry.name : `${relativePath}/${entry.name}`;
         if (entry.isDirectory() && !isIgnoredDirectory(entry.name)) visit(next, depth + 1);
         else if (/^table-.*\.html$/su.test(entry.name)) tables.push(next);
         else if (GATE_PAGE_PATTERN.test(entry.name)) gatePages.push(next);

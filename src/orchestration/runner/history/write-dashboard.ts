@@ -124,18 +124,21 @@ function updateHistoryFile(
   notRun: readonly NotRun[],
   newRecords: readonly BatchRecord[],
 ): void {
-  const added = expectedLines.filter((line) => !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))));
+  // Most lines are the very objects that were read.
+  const added = expectedLines.filter(
+    (line) => !storedLines.places.has(line) && !isAlreadyStored(line, storedLines.runs.get(historyKey(line.run))),
+  );
   // A batch that is resumed and interrupted again reports the same runs as not started.
   const storedNotRunLines = new Set(storedLines.notRun.map(serializeNotRun));
   const notRunLines = notRun.map(serializeNotRun).filter((line) => !storedNotRunLines.has(line));
   const currentLineCount =
     expectedLines.length + records.length + storedLines.notRun.length + storedLines.otherVersionLines.length;
   const isMostlyOutdated = storedLines.lineCount + added.length > 3 * currentLineCount + 20;
-  const keys = new Set(expectedLines.map(({ run }) => historyKey(run)));
-  const hasRemovedRuns = [...storedLines.runs.keys()].some((key) => !keys.has(key));
+  const hasRemovedRuns = (): boolean =>
+    !new Set(expectedLines.map(({ run }) => historyKey(run))).isSupersetOf(storedLines.runs);
   // A file with an index was not read completely, and a long one would not fit into a string.
   const mayRewrite = storedLines.index === undefined && expectedLines.length <= MAX_REWRITTEN_RUNS;
-  if (!mayRewrite || (!isMostlyOutdated && !hasRemovedRuns)) {
+  if (!mayRewrite || (!isMostlyOutdated && !hasRemovedRuns())) {
     const sharedRecordIds = new Set(storedLines.sharedRecordIds);
     appendHistoryLines(directory, [
       ...newRecords.map(serializeBatchRecord),
