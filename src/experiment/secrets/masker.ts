@@ -7,7 +7,12 @@ import type { KeywordOptions } from './find-after-keyword.ts';
 import { findInArguments, findSecretRanges, isPlaceholder, type TextKind, type TextRange } from './find-in-text.ts';
 import { isWordList, splitByArgument } from './lab-commands.ts';
 
-export type Masker = (text: string, kind?: TextKind, options?: KeywordOptions) => string;
+export type Masker = (text: string, kind?: TextKind, options?: MaskOptions) => string;
+
+interface MaskOptions extends KeywordOptions {
+  /** Further ranges to mask, which only the context of the text reveals. */
+  readonly ranges?: readonly TextRange[];
+}
 
 /** Commands and lines of files, with the ranges to mask in them wherever the whole text is quoted. */
 export type QuotedTexts = ReadonlyMap<string, readonly TextRange[]>;
@@ -62,7 +67,7 @@ export function createMasker(
       const parts = whole.has(found) ? undefined : quoted.get(found);
       return parts?.map(([from, to]) => [start + from, start + to]) ?? [[start, end]];
     });
-    return maskRanges(text, [...ranges, ...findSecretRanges(text, kind, options)]);
+    return maskRanges(text, [...ranges, ...findSecretRanges(text, kind, options), ...(options?.ranges ?? [])]);
   };
 }
 
@@ -84,7 +89,10 @@ export function maskData<T>(data: T, mask: Masker, quoted: QuotedTexts = new Map
   const visit = (value: unknown): unknown => {
     if (typeof value === 'string') return getOrCreate(maskedByText, value, () => mask(value));
     if (Array.isArray(value)) {
-      const items = (isWordList(value) ? maskArguments(value, quoted) : value).map(visit);
+      const ranges = isWordList(value) ? findArgumentRanges(value, quoted) : [];
+      const items = value.map((item, i) =>
+        ranges[i]?.length ? mask(item as string, 'log', { ranges: ranges[i] }) : visit(item),
+      );
       return items.every((item, i) => item === value[i]) ? value : items;
     }
     if (!isMap(value)) return value;
@@ -101,14 +109,13 @@ export function maskData<T>(data: T, mask: Masker, quoted: QuotedTexts = new Map
 }
 
 /** In a command, the arguments before a word show that it is a password. */
-function maskArguments(items: readonly string[], quoted: QuotedTexts): readonly string[] {
+function findArgumentRanges(items: readonly string[], quoted: QuotedTexts): readonly (readonly TextRange[])[] {
   const known = quoted.size === 0 ? undefined : quoted.get(items.join(' '));
-  if (known !== undefined) return splitByArgument(items, known).map((ranges, i) => maskRanges(items[i]!, ranges));
-  if (!items.some((item) => /^(?:-\S+|AUTH|[a-z]+ctl)$/u.test(item))) return items;
+  if (known === undefined && !items.some((item) => /^(?:-\S+|AUTH|[a-z]+ctl)$/u.test(item))) return [];
   const secrets = findInArguments(items).filter((secret) => !isPlaceholder(secret));
   // A user can have the same name as the password, which comes later.
   const indexes = new Set(secrets.map((secret) => items.lastIndexOf(secret)));
-  return items.map((item, i) => (indexes.has(i) ? MASK : item));
+  return splitByArgument(items, known ?? []).map((ranges, i) => (indexes.has(i) ? [[0, items[i]!.length]] : ranges));
 }
 
 /** Masks the given secrets in an error. It stays the same object, because callers test its class. */

@@ -66,19 +66,22 @@ export function readRunInputs(directory: string, committed?: readonly string[]):
 
 function compareInputs(before: RunInputs, after: RunInputs, withDiffs: boolean): ChangedInputs {
   const [{ run: beforeRun, files: beforeFiles }, { run: afterRun, files: afterFiles }] = [before, after];
-  const mask = (text: string): string => after.secrets.mask(before.secrets.mask(text, 'config'));
   const files = new Map<string, ChangedFile>();
   for (const key of new Set([...afterFiles.keys(), ...beforeFiles.keys()])) {
     const [previous, current] = [beforeFiles.get(key), afterFiles.get(key)];
     if (previous?.digest === current?.digest) continue;
     const name = current?.name ?? previous?.name ?? key;
     const change = previous === undefined ? 'added' : current === undefined ? 'removed' : 'changed';
-    // The scenario is already masked by its structure.
-    const maskLine = (line: string): string =>
-      key === 'scenario' ? mask(line) : before.secrets.mask(after.secrets.maskChangedLine(line, name));
+    const maskLine = (line: string): string => {
+      const [own, other] = line.startsWith('-') ? [before, after] : [after, before];
+      // The scenario is already masked by its structure.
+      const text = key === 'scenario' ? line.slice(1) : own.secrets.maskChangedLine(line.slice(1), name);
+      return line.charAt(0) + other.secrets.mask(text, 'config');
+    };
     const diff = withDiffs && createDiff(name, previous, current, maskLine);
     files.set(name, { name, change, ...(diff !== false && { diff }) });
   }
+  const mask = (text: string): string => after.secrets.mask(before.secrets.mask(text, 'config'));
   const names = new Set([afterRun, beforeRun].flatMap(({ plan }) => Object.keys(plan.params)));
   const parameters = [...names].flatMap((name) => {
     const [previous, current] = [formatParameter(beforeRun, name), formatParameter(afterRun, name)];
@@ -153,6 +156,6 @@ function createDiff(
   // The first two lines name the files.
   return patch
     .split('\n')
-    .map((line, i) => (i >= 2 && /^[-+]/u.test(line) ? line.charAt(0) + maskLine(line.slice(1)) : line))
+    .map((line, i) => (i >= 2 && /^[-+]/u.test(line) ? maskLine(line) : line))
     .join('\n');
 }

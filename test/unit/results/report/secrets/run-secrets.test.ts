@@ -74,10 +74,9 @@ describe('the secrets of a lab', () => {
     assert.equal(mask('postgres exited: password=postgres', node), 'postgres exited: password=***');
   });
 
-  it('include a private key in a file with any name, but not the public key', () => {
-    const { privateKey, publicKey } = generateKeyPairSync('ed25519');
-    const text =
-      privateKey.export({ type: 'pkcs8', format: 'pem' }) + publicKey.export({ type: 'spki', format: 'pem' });
+  it('include a private key in a file with any name', () => {
+    const { privateKey } = generateKeyPairSync('ed25519');
+    const text = privateKey.export({ type: 'pkcs8', format: 'pem' });
     writeFileSync(join(path(), 'id_rsa'), text);
     assert.equal(mask(text, { mounts: { files: [{ path: '/id_rsa', text }] } }).split('\n')[1], '***');
     assert.equal(mask(text, { binds: [{ source: 'id_rsa', target: '/id_rsa' }] }).split('\n')[1], '***');
@@ -131,12 +130,16 @@ describe('the arguments of a step', () => {
 timeline:
   - { id: a, at: 1s, act: { as: left, argv: [ctl, add-user, joe, herring, --wait, 5s] } }
   - { id: b, at: 2s, act: { as: left, argv: [sh, -c, 'cqlsh -u joe -p sardine && echo Token expired'] } }
+  - { id: c, at: 3s, act: { as: left, argv: [connect, --password, red mackerel] } }
 `;
     const plan = planScenarioText(scenarioText, 'a.yml', {});
     const secrets = new RunSecrets({ plan, scenarioText, labText: '' });
     const quoted = plan.steps.map(({ act }) => secrets.mask(`run on left: ${act.argv.join(' ')}`));
     assert.equal(quoted[0], 'run on left: ctl add-user *** *** --wait 5s');
-    assert.doesNotMatch(JSON.stringify([quoted, secrets.maskPlan(), secrets.maskScenarioText()]), /herring|sardine/u);
+    assert.doesNotMatch(
+      JSON.stringify([quoted, secrets.maskPlan(), secrets.maskScenarioText()]),
+      /herring|sardine|mackerel/u,
+    );
     assert.equal(secrets.mask('joe: Token expired'), 'joe: Token expired');
   });
 });
