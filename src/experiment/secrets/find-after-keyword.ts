@@ -1,6 +1,6 @@
 // Finds the words that follow a word about credentials, whatever the syntax. See `TextKind` for how they are used.
 import { isNonSecretValue, suggestsCredentials } from '../../base/text/secret-names.ts';
-import type { TextRange } from './find-in-text.ts';
+import type { TextRange } from './text-ranges.ts';
 
 /** Matches the end of a command, a variable in braces, an IPv6 or MAC address, or a word. */
 const TOKEN =

@@ -3,8 +3,7 @@ import { isSecretValue, isSetting, MASK } from '../../base/text/secret-names.ts'
 import { COMMAND_PASSWORDS } from './command-passwords.ts';
 import { findAfterKeyword, type KeywordOptions } from './find-after-keyword.ts';
 import { joinCommand } from './lab-commands.ts';
-
-export type TextRange = readonly [start: number, end: number];
+import type { TextRange } from './text-ranges.ts';
 
 /**
  * The origin of a text decides how much evidence a secret needs.

@@ -1,5 +1,5 @@
 import { isMap } from '../../base/collections/is-map.ts';
-import type { TextRange } from './find-in-text.ts';
+import type { TextRange } from './text-ranges.ts';
 
 /** The keys under which scenarios and plans have the commands that run in a lab. */
 export const COMMAND_KEYS: ReadonlySet<string> = new Set(['argv', 'undo', 'run', 'command', 'entrypoint', 'exec']);

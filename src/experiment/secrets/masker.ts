@@ -2,10 +2,11 @@ import { isMap } from '../../base/collections/is-map.ts';
 import { getOrCreate } from '../../base/collections/maps.ts';
 import { attempt } from '../../base/errors/catch-error.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
-import { isSetting, MASK } from '../../base/text/secret-names.ts';
+import { isSetting } from '../../base/text/secret-names.ts';
 import type { KeywordOptions } from './find-after-keyword.ts';
-import { findInArguments, findSecretRanges, isPlaceholder, type TextKind, type TextRange } from './find-in-text.ts';
+import { findInArguments, findSecretRanges, isPlaceholder, type TextKind } from './find-in-text.ts';
 import { isWordList, splitByArgument } from './lab-commands.ts';
+import { maskRanges, type TextRange } from './text-ranges.ts';
 
 export type Masker = (text: string, kind?: TextKind, options?: MaskOptions) => string;
 
@@ -198,14 +199,4 @@ function listBase64Pieces(secret: string): readonly string[] {
       return bytes.toString('base64').slice(Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3));
     })
     .filter((piece) => piece.length >= MIN_BASE64_LENGTH);
-}
-
-function maskRanges(text: string, ranges: readonly TextRange[]): string {
-  let masked = '';
-  let offset = 0;
-  for (const [start, end] of ranges.toSorted(([a], [b]) => a - b)) {
-    if (start > offset || masked === '') masked += text.slice(offset, start) + MASK;
-    offset = Math.max(offset, end);
-  }
-  return masked + text.slice(offset);
 }

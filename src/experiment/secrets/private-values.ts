@@ -2,7 +2,8 @@
 // of their origin, whatever their names are. `RunSecrets` exempts those that a public text has too.
 import { isDescriptiveName, isFreeText } from '../../base/text/secret-names.ts';
 import { findAfterKeyword, type KeywordOptions } from './find-after-keyword.ts';
-import { findSecrets, findUnusualWords, type TextRange } from './find-in-text.ts';
+import { findSecrets, findUnusualWords } from './find-in-text.ts';
+import type { TextRange } from './text-ranges.ts';
 
 /** A shorter word at the end of a line is usually a keyword of the daemon, such as `backup`, which its log has too. */
 const MIN_LAST_WORD_LENGTH = 8;

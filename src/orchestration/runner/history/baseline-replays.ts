@@ -1,6 +1,6 @@
 // The gate gets a baseline by replaying batches. If a replay of fewer batches reaches the same state, every later batch
 // gets the same result from both. This file finds the replays that a later gate can make, and compares their states.
-import { unique } from '../../../base/collections/lists.ts';
+import { minOf, unique } from '../../../base/collections/lists.ts';
 import { getNewestAcceptedId, listAcceptedIds } from '../../../results/history/accept-line.ts';
 import { selectLatestChecks, type BatchRecord } from '../../../results/history/batch-records.ts';
 import { groupRunsByBatch } from '../../../results/history/batches.ts';
@@ -76,7 +76,7 @@ export function listReplays(
   });
   const counts = unique(stops).map((stop) => all.findIndex(([run]) => run === stop));
   // An index leaves out no recent batch, so one replay that reaches those batches stands for all longer ones.
-  const shortestRecent = Math.min(...counts.filter((count) => all[count]![0]!.invokedAt >= recentSince));
+  const shortestRecent = minOf(counts.filter((count) => all[count]![0]!.invokedAt >= recentSince));
   return counts
     .filter((count) => count <= shortestRecent)
     .map((count) => {

@@ -13,7 +13,7 @@ describe('a value whose place does not show that it is a secret', () => {
   const { path } = useTempDirectory();
   const VARIABLES = { TEST_GREETING: 'swordfish', TEST_ROLE: 'primary', TEST_MODE: 'standby', TEST_RATE: '100000' };
   before(() => Object.assign(process.env, VARIABLES));
-  after(() => Object.keys(VARIABLES).forEach((name) => delete process.env[name]));
+  after(() => Object.keys(VARIABLES).forEach((name) => Reflect.deleteProperty(process.env, name)));
 
   /** Plans a run of one node with these keys. Git tracks all files whose name does not contain `local`. */
   async function plan(node: string, files = {}, { scenario = '', set = {}, hasGit = true } = {}) {
