@@ -114,10 +114,11 @@ export class HuntSession {
         const steps = formatCount(originalStepCount, 'step');
         if (scheduleNumber > 0) print(`schedule ${scheduleNumber} fails "${check}"; shrinking its ${steps}`);
       },
-      onKnownCause: (finding) => {
-        if (finding === undefined) print('  it is an accepted finding');
-        else if (finding.status === 'also-in-control') print('  the control fails too, with another seed');
-        else print(`  it has the cause of ${getFindingId(finding.number!)}`);
+      onKnownCause: (scheduleNumber, finding) => {
+        const name = `  schedule ${scheduleNumber}`;
+        if (finding === undefined) print(`${name} has an accepted cause`);
+        else if (finding.status === 'also-in-control') print(`${name} fails in the control too, with another seed`);
+        else print(`${name} has the cause of ${getFindingId(finding.number!)}`);
       },
       onExcludedSuspect: (number) =>
         print(`schedule ${number} of an earlier hunt did not pass, but the 'hunt' block now excludes it`),

@@ -1,8 +1,8 @@
 import { Coverage } from './coverage.ts';
-import { Experiments, OutOfTime, type ScheduleRunner } from './findings/experiments.ts';
-import { isOutOfResources } from './findings/finding.ts';
+import { OutOfTime, type ScheduleRunner } from './findings/experiments.ts';
 import type { Trial } from './findings/shrink.ts';
 import { Triage, type TriageInputs } from './findings/triage.ts';
+import { estimateCostMs } from './run-cost.ts';
 import { findFailure, isSuspect, isUndecided, type RunSummary } from './run-summary.ts';
 import { BASELINE_SEED, getScheduleKey, type NumberedSchedule, type Schedule } from './schedule.ts';
 import { RecoveryRecord } from './search/recovery-record.ts';
@@ -18,11 +18,10 @@ export interface HuntHistory {
 export interface HuntInputs
   extends
     Pick<SourceInputs, 'seed' | 'mode' | 'lab' | 'limits' | 'catalog'>,
-    Pick<TriageInputs, 'otherSeedCount' | 'onShrinking' | 'onKnownCause' | 'onFinding'> {
+    Pick<TriageInputs, 'maxFindings' | 'otherSeedCount' | 'onShrinking' | 'onKnownCause' | 'onFinding'> {
   readonly runner: ScheduleRunner;
   readonly history: HuntHistory;
   readonly maxSchedules: number;
-  readonly maxFindings: number;
   /** If true, the hunt continues even though its first schedules are inconclusive. */
   readonly allowsInconclusive?: boolean;
   /** Once this returns true, the search and the shrinking continue only as far as the results are known. */
@@ -57,8 +56,6 @@ export class Hunt {
   /** The schedules that have not started, and those that have started but were not examined. */
   readonly #waiting: GeneratedSchedule[] = [];
   readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary | undefined> }[] = [];
-  /** The failures that wait until the search has had its share of the runs. */
-  readonly #postponed: NumberedTrial[] = [];
   readonly #recoveries: RecoveryRecord;
   readonly #examinedSuspects = new Set<string>();
   /** The number of the last schedule that has a result. */
@@ -69,14 +66,12 @@ export class Hunt {
   #hasEnded = false;
 
   constructor(inputs: HuntInputs) {
-    const { runner, limits } = inputs;
     this.#inputs = inputs;
     this.#recoveries = new RecoveryRecord(inputs.lab.plan);
     this.triage = new Triage({
       ...inputs,
-      experiments: new Experiments(runner),
-      timedExperiments: new Experiments(createTimedRunner(inputs)),
-      accepted: limits.accepted,
+      timedRunner: createTimedRunner(inputs),
+      accepted: inputs.limits.accepted,
       onFinding: (finding) => {
         // Narrower limits may allow the shrunk schedule, but not the original one.
         const { schedule } = finding.trial;
@@ -89,7 +84,7 @@ export class Hunt {
 
   /** The number of runs that have failed, but whose cause is not known yet. */
   get unexaminedFailureCount(): number {
-    return this.#unexaminedFailureCount + this.#postponed.length;
+    return this.#unexaminedFailureCount + this.triage.queue.scheduleCount;
   }
 
   /** @param baseline the result of `NO_FAULTS` */
@@ -115,10 +110,12 @@ export class Hunt {
         if (summary === undefined) continue;
         this.lastScheduleNumber = number;
         source.learn(next.generated, summary);
-        await this.#examine({ schedule: next.generated.schedule, summary, number });
+        const { schedule } = next.generated;
+        await this.#examine({ schedule, summary, number });
+        await this.#whileExamining(this.triage.queue.advance(estimateCostMs(schedule, this.#inputs.lab.plan)));
         if (!this.#inputs.allowsInconclusive) this.coverage.findPersistentDoubt();
       }
-      await this.#examinePostponed(() => true);
+      await this.triage.queue.finish();
       await this.#examineEarlierSuspects();
     } finally {
       this.#hasEnded = true;
@@ -126,16 +123,7 @@ export class Hunt {
   }
 
   get #wantsFindings(): boolean {
-    return this.#findingCount < this.#inputs.maxFindings;
-  }
-
-  get #findingCount(): number {
-    return this.triage.findings.filter((finding) => finding.status === 'open' && !isOutOfResources(finding)).length;
-  }
-
-  /** The first finding decides the result, so it never waits. After it, the search gets at least half of the runs. */
-  get #mayExperiment(): boolean {
-    return this.#findingCount === 0 || this.triage.experimentCount <= this.coverage.scheduleCount;
+    return !this.triage.hasEnoughFindings;
   }
 
   #generate(source: ScheduleSource): void {
@@ -149,7 +137,7 @@ export class Hunt {
 
   #startRuns(): void {
     const { runner, history, isTimeUp, deadline } = this.#inputs;
-    // The search waits for the shrinking, so that few failures are left to shrink when the time is up.
+    // A failure keeps its slot for the runs that examine it.
     const hasRoom = (): boolean => this.#activeCount + this.#unexaminedFailureCount < runner.countSlots();
     const isIdle = (): boolean => this.#started.length + this.#activeCount + this.#unexaminedFailureCount === 0;
     while (!this.#hasEnded && (isIdle() || hasRoom())) {
@@ -223,21 +211,15 @@ export class Hunt {
 
   async #submit(trial: NumberedTrial): Promise<void> {
     if (trial.summary.outcome !== 'pass') this.#examinedSuspects.add(getScheduleKey(trial.schedule));
-    if (trial.summary.failures.length === 0) await this.triage.examine(trial, trial.number);
-    else {
-      this.#unexaminedFailureCount -= 1;
-      this.#postponed.push(trial);
-    }
-    await this.#examinePostponed(() => this.#mayExperiment);
+    if (trial.summary.failures.length > 0) this.#unexaminedFailureCount -= 1;
+    await this.#whileExamining(this.triage.examine(trial, trial.number));
   }
 
-  async #examinePostponed(mayExperiment: () => boolean): Promise<void> {
-    while (this.#postponed.length > 0 && this.#wantsFindings && mayExperiment()) {
-      const trial = this.#postponed.shift()!;
-      this.#unexaminedFailureCount += 1;
-      await this.triage.examine(trial, trial.number);
-      this.#unexaminedFailureCount -= 1;
-    }
+  /** Keeps the search out of one slot. */
+  async #whileExamining(work: Promise<void>): Promise<void> {
+    this.#activeCount += 1;
+    await work;
+    this.#activeCount -= 1;
   }
 
   /** Another `hunt` block or control, or a lower `--runs`, gives other schedules. It must not hide the earlier failures. */

@@ -23,14 +23,21 @@ interface ExperimentOptions {
   readonly shorten?: ((schedule: Schedule) => Schedule) | undefined;
 }
 
+interface Candidate {
+  readonly schedule: Schedule;
+  /** The same schedule, or one with a shorter recovery. */
+  readonly shorter: Schedule;
+}
+
 /** The questions that a hunt answers with further runs when a check has failed. */
 export class Experiments {
-  /** The number of schedules that were needed. Those that ran only because a slot was free do not count. */
-  scheduleCount = 0;
   readonly #runner: ScheduleRunner;
+  readonly #waitForTurn: ((schedule: Schedule) => Promise<void>) | undefined;
 
-  constructor(runner: ScheduleRunner) {
+  /** @param waitForTurn is awaited for each schedule that is needed, but not for one that runs because a slot is free */
+  constructor(runner: ScheduleRunner, waitForTurn?: (schedule: Schedule) => Promise<void>) {
     this.#runner = runner;
+    this.#waitForTurn = waitForTurn;
   }
 
   /** Returns the first schedule with which the check fails, while it does not fail in the control. */
@@ -39,10 +46,8 @@ export class Experiments {
     candidates: readonly Schedule[],
     { ignoresControl, shorten }: ExperimentOptions = {},
   ): Promise<Trial | undefined> {
-    const { run, isValid, countSlots } = this.#runner;
-    const test = async (schedule: Schedule): Promise<Trial | undefined> => {
-      if (!isValid(schedule)) return undefined;
-      const shorter = this.#shorten(schedule, shorten);
+    const { run, countSlots } = this.#runner;
+    const test = async ({ schedule, shorter }: Candidate): Promise<Trial | undefined> => {
       const summary = await run(shorter);
       if (!showsFailure(summary, check)) return undefined;
       if (ignoresControl === undefined && (await this.askControl(check, schedule)) === 'fail') return undefined;
@@ -52,14 +57,7 @@ export class Experiments {
     };
     // The search uses the other half of the slots.
     const width = Math.max(1, Math.floor(countSlots() / 2));
-    for (let start = 0; start < candidates.length; start += width) {
-      // An error matters only if no earlier candidate fails, so that the result does not depend on the width.
-      for (const result of await Promise.allSettled(candidates.slice(start, start + width).map(test))) {
-        if (result.status === 'rejected') throw result.reason;
-        this.scheduleCount += 1;
-        if (result.value !== undefined) return result.value;
-      }
-    }
+    for await (const found of this.#testInOrder(candidates, shorten, width, test)) if (found !== undefined) return found;
     return undefined;
   }
 
@@ -91,22 +89,40 @@ export class Experiments {
     place: 'control' | Pick<ExperimentOptions, 'shorten'>,
   ): Promise<SeedCounts> {
     const { run, countSlots } = this.#runner;
-    const test = async (other: Schedule): Promise<RunSummary['outcome']> => {
+    const test = async ({ schedule: other, shorter }: Candidate): Promise<RunSummary['outcome']> => {
       if (place === 'control') return getOutcome(await this.#runControl(check, other), check);
-      const shorter = this.#shorten(other, place.shorten);
       if (shorter !== other && showsFailure(await run(shorter), check)) return 'fail';
       return getOutcome(await run(other), check);
     };
     const seeds = Array.from({ length: total + 1 }, (_, index) => index + 1).filter((seed) => seed !== schedule.seed);
-    const outcomes: RunSummary['outcome'][] = [];
-    // Runs that wait for a slot would start after the time limit.
-    while (outcomes.length < total) {
-      const next = seeds.slice(outcomes.length, Math.min(total, outcomes.length + countSlots()));
-      outcomes.push(...(await Promise.all(next.map((seed) => test({ ...schedule, seed })))));
-    }
-    this.scheduleCount += total;
+    const others = seeds.slice(0, total).map((seed) => ({ ...schedule, seed }));
+    const shorten = place === 'control' ? undefined : place.shorten;
+    const outcomes = await Array.fromAsync(this.#testInOrder(others, shorten, countSlots(), test));
     const count = (wanted: RunSummary['outcome']): number => outcomes.filter((outcome) => outcome === wanted).length;
     return { failed: count('fail'), inconclusive: count('inconclusive'), total };
+  }
+
+  /**
+   * Tests the valid schedules, `width` at a time, because runs that wait for a slot would start after the time limit. The pauses,
+   * results and errors do not depend on the width.
+   */
+  async *#testInOrder<Result>(
+    schedules: readonly Schedule[],
+    shorten: ExperimentOptions['shorten'],
+    width: number,
+    test: (candidate: Candidate) => Promise<Result>,
+  ): AsyncGenerator<Result> {
+    for (let start = 0; start < schedules.length; start += width) {
+      const candidates = schedules.slice(start, start + width).filter(this.#runner.isValid).map((schedule) => ({ schedule, shorter: this.#shorten(schedule, shorten) }));
+      let results: readonly PromiseSettledResult<Result>[] | undefined;
+      for (const [index, { shorter }] of candidates.entries()) {
+        await this.#waitForTurn?.(shorter);
+        results ??= await Promise.allSettled(candidates.map(test));
+        const result = results[index]!;
+        if (result.status === 'rejected') throw result.reason;
+        yield result.value;
+      }
+    }
   }
 
   /** The window of another check may need the whole recovery. */

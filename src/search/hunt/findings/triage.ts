@@ -1,25 +1,28 @@
 import type { AcceptedFinding } from '../../../experiment/plan/plan-hunt.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
+import { estimateCostMs } from '../run-cost.ts';
 import { findFailure } from '../run-summary.ts';
 import { listFaults, withoutFaults, withSteps, type Schedule, type ScheduleStep } from '../schedule.ts';
 import { ControlSuspects } from './control-suspects.ts';
-import { OutOfTime, type Experiments } from './experiments.ts';
+import { ExaminationQueue } from './examination-queue.ts';
+import { Experiments, OutOfTime, type ScheduleRunner } from './experiments.ts';
 import { containsPattern, toExactPattern, toSimilarPattern, type FaultPattern } from './fault-patterns.ts';
 import { isOutOfResources, listFailedChecks, type Finding } from './finding.ts';
 import { cutRecovery, Shrinker, type FindFailing, type Trial } from './shrink.ts';
 
 export interface TriageInputs {
   readonly lab: HuntedLab;
-  /** For the few runs that decide whether a failure counts. They are made even after the time limit. */
-  readonly experiments: Experiments;
-  /** For all other runs. They throw `OutOfTime` after the time limit. */
-  readonly timedExperiments: Experiments;
+  /** For the few runs that decide whether a check has a finding. They are made at once, even after the time limit. */
+  readonly runner: ScheduleRunner;
+  /** For all other runs. They share the time with the search, and throw `OutOfTime` after the time limit. */
+  readonly timedRunner: ScheduleRunner;
+  readonly maxFindings: number;
   readonly accepted: readonly AcceptedFinding[];
   readonly otherSeedCount: number;
   /** Called when a failure is about to be shrunk. */
   readonly onShrinking: (finding: Finding) => void;
   /** Called if it is not new: with an earlier finding, with a dropped one, or with undefined if it is accepted. */
-  readonly onKnownCause: (finding: Finding | undefined) => void;
+  readonly onKnownCause: (scheduleNumber: number, finding: Finding | undefined) => void;
   /** Called when a new finding is ready to be saved. */
   readonly onFinding: (finding: Finding) => Promise<void>;
 }
@@ -44,6 +47,8 @@ interface KnownCause {
 
 /** To confirm a failure, each step is left out once, or each of this many groups of steps. */
 const MAX_REMOVED_GROUPS = 5;
+/** This many stages of the shrinking leave the faults that identify a known cause. */
+const IDENTIFYING_STAGE_COUNT = 2;
 
 /** Finds the cause of each failure: a known one if possible, and otherwise a new finding. */
 export class Triage {
@@ -55,7 +60,10 @@ export class Triage {
   readonly unconfirmed: Failure[] = [];
   /** The schedules that failed a check which has a finding, when no time was left to look for another cause. */
   readonly unexamined = new Set<number>();
+  readonly queue = new ExaminationQueue(() => this.#reachesMaxFindings('open', 'shrinking'));
   readonly #inputs: TriageInputs;
+  readonly #experiments: Experiments;
+  readonly #timedExperiments: Experiments;
   readonly #acceptedCauses: readonly KnownCause[];
   /** The accepted causes, followed by those of the findings. */
   readonly #causes: KnownCause[];
@@ -66,6 +74,10 @@ export class Triage {
 
   constructor(inputs: TriageInputs) {
     this.#inputs = inputs;
+    this.#experiments = new Experiments(inputs.runner);
+    this.#timedExperiments = new Experiments(inputs.timedRunner, (schedule) =>
+      this.queue.waitForTurn(estimateCostMs(schedule, inputs.lab.plan)),
+    );
     this.#controlSuspects = new ControlSuspects(inputs.lab);
     this.accepted = inputs.accepted.map((entry) => ({ ...entry, schedules: new Set() }));
     this.#acceptedCauses = this.accepted.map((entry) => ({
@@ -76,9 +88,8 @@ export class Triage {
     this.#causes = [...this.#acceptedCauses];
   }
 
-  /** The number of schedules that it has tried in order to explain failures. */
-  get experimentCount(): number {
-    return this.#inputs.experiments.scheduleCount + this.#inputs.timedExperiments.scheduleCount;
+  get hasEnoughFindings(): boolean {
+    return this.#reachesMaxFindings('open');
   }
 
   /** Returns whether the steps contain the cause of a finding, or of a failure that was accepted. */
@@ -91,42 +102,78 @@ export class Triage {
     return this.#controlSuspects.hasSuspect(steps) || containsAny(steps, this.#controlPatterns);
   }
 
-  /** Explains every check that failed in the run. A run that passes shows which faults are harmless. */
+  /** Begins to explain every check that failed in the run. A run that passes shows which faults are harmless. */
   async examine(trial: Trial, scheduleNumber: number): Promise<void> {
+    if (trial.summary.outcome === 'pass') this.#controlSuspects.addPassed(trial.schedule.steps);
     const explained = new Set<string>();
-    const droppedCount = this.alsoInControl.length;
     for (const { check } of trial.summary.failures) {
-      const broken = this.#brokenChecks.get(check);
-      broken?.schedules.add(scheduleNumber);
-      if (broken !== undefined || explained.has(check)) continue;
       const failure = { ...trial, check, scheduleNumber };
-      const explaining = trial.summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure);
-      const cause = await explaining.catch((error: unknown) => {
-        if (!(error instanceof OutOfTime)) throw error;
-        this.unexamined.add(scheduleNumber);
-        return undefined;
+      await this.queue.add({
+        scheduleNumber,
+        isUrgent: () => !this.#hasFinding(failure),
+        run: () => this.#examineFailure(failure, explained),
       });
-      if (cause === undefined) continue;
-      for (const name of listExplainedChecks(cause, check)) {
-        explained.add(name);
-        if (scheduleNumber === 0) this.#brokenChecks.set(name, cause);
-      }
     }
-    const dropped = this.alsoInControl[droppedCount];
-    if (dropped !== undefined) this.#controlSuspects.addDropped(dropped.schedule.steps);
-    else if (trial.summary.outcome === 'pass') this.#controlSuspects.addPassed(trial.schedule.steps);
+  }
+
+  /** @param explained the checks of the same run that have a cause already */
+  async #examineFailure(failure: Failure, explained: Set<string>): Promise<void> {
+    const { check, scheduleNumber, summary } = failure;
+    const isShrinking = this.findings.some((finding) => finding.status === 'shrinking' && isRelated(finding, failure));
+    if (!this.#brokenChecks.has(check) && (isShrinking || this.#hasFinding(failure))) await this.queue.waitForTurn(0);
+    const broken = this.#brokenChecks.get(check);
+    broken?.schedules.add(scheduleNumber);
+    if (broken !== undefined || explained.has(check) || this.hasEnoughFindings) return;
+    const explaining = summary.outcome === 'fail' ? this.#explain(failure) : this.#confirm(failure);
+    const cause = await explaining.catch((error: unknown) => {
+      if (!(error instanceof OutOfTime)) throw error;
+      this.unexamined.add(scheduleNumber);
+      return undefined;
+    });
+    if (cause === undefined) return;
+    for (const name of listExplainedChecks(cause, check)) {
+      explained.add(name);
+      if (scheduleNumber === 0) this.#brokenChecks.set(name, cause);
+    }
+  }
+
+  #reachesMaxFindings(...statuses: readonly Finding['status'][]): boolean {
+    const counted = this.findings.filter((finding) => statuses.includes(finding.status) && !isOutOfResources(finding));
+    return counted.length >= this.#inputs.maxFindings;
+  }
+
+  /** Returns whether the check has a finding. A crash without resources stands only for runs with such a crash. */
+  #hasFinding({ check, summary }: Failure): boolean {
+    const lacksResources = summary.failures.some((failure) => failure.isOutOfResources === true);
+    return this.findings.some(
+      (finding) =>
+        finding.status === 'open' &&
+        listFailedChecks(finding).includes(check) &&
+        (lacksResources || !isOutOfResources(finding)),
+    );
+  }
+
+  /** Dropping or accepting a failure decides the result only for a check without a finding. */
+  #getExperiments(failure: Failure, cause?: KnownCause): Experiments {
+    return cause?.finding !== undefined || this.#hasFinding(failure) ? this.#timedExperiments : this.#experiments;
+  }
+
+  #drop(failure: Failure): void {
+    const isFirst = !this.alsoInControl.some(({ scheduleNumber }) => scheduleNumber === failure.scheduleNumber);
+    if (isFirst) this.#controlSuspects.addDropped(failure.schedule.steps);
+    this.alsoInControl.push(failure);
   }
 
   /** A run is usually inconclusive because of one step, so the failure may remain without that step. */
   async #confirm(failure: Failure): Promise<KnownCause | undefined> {
     const { check, schedule, summary } = failure;
-    const { experiments } = this.#inputs;
+    const experiments = this.#getExperiments(failure);
     const candidates = listRepairs(schedule.steps, summary.blamedSteps).map((steps) => withSteps(schedule, steps));
     const confirmed = await experiments.findFailing(check, candidates, { ignoresControl: true });
     if (confirmed !== undefined) return await this.#explain({ ...failure, ...confirmed });
     const accepted = this.#acceptedCauses.find((cause) => isCause(cause, check, schedule));
     if (accepted !== undefined) accepted.schedules.add(failure.scheduleNumber);
-    else if (await experiments.isSuspectedInControl(check, schedule)) this.alsoInControl.push(failure);
+    else if (await experiments.isSuspectedInControl(check, schedule)) this.#drop(failure);
     else this.unconfirmed.push(failure);
     return accepted;
   }
@@ -134,14 +181,14 @@ export class Triage {
   async #explain(failure: Failure): Promise<KnownCause | undefined> {
     const { check, schedule } = failure;
     const { lab } = this.#inputs;
-    if ((await this.#inputs.experiments.askControl(check, schedule)) === 'fail') {
-      this.alsoInControl.push(failure);
+    if ((await this.#getExperiments(failure).askControl(check, schedule)) === 'fail') {
+      this.#drop(failure);
       if (schedule.steps.length === 1) this.#controlPatterns.push(toSimilarPattern(listFaults(schedule), lab));
       return undefined;
     }
     for (const cause of this.#causes.filter(({ checks }) => checks.includes(check))) {
       for (const pattern of cause.patterns.filter((each) => containsPattern(schedule.steps, each))) {
-        if (!(await this.#isSufficient(pattern, failure, this.#getExperiments(cause)))) continue;
+        if (!(await this.#isSufficient(pattern, failure, this.#getExperiments(failure, cause)))) continue;
         cause.schedules.add(failure.scheduleNumber);
         cause.finding?.variants.push(withSteps(schedule, selectSteps(schedule, pattern)));
         await this.#explainRest(failure, cause, pattern);
@@ -163,11 +210,6 @@ export class Triage {
     return patterns.find((each) => containsPattern(shrunk.steps, each)) ?? toExactPattern(listFaults(shrunk), lab);
   }
 
-  /** An accepted cause hides failures, so its experiments are made even after the time limit. */
-  #getExperiments({ finding }: KnownCause): Experiments {
-    return finding === undefined ? this.#inputs.experiments : this.#inputs.timedExperiments;
-  }
-
   /** Looks for a second cause in the steps that remain without a part of the first one. */
   async #explainRest(failure: Failure, cause: KnownCause, pattern: FaultPattern): Promise<void> {
     const { schedule, summary, scheduleNumber } = failure;
@@ -176,7 +218,7 @@ export class Triage {
     try {
       for (const check of listExplainedChecks(cause, failure.check)) {
         if (findFailure(summary, check) === undefined) continue;
-        const rest = await this.#getExperiments(cause).findFailing(check, candidates);
+        const rest = await this.#getExperiments(failure, cause).findFailing(check, candidates);
         if (rest !== undefined) await this.#explain({ ...rest, check, scheduleNumber });
       }
     } catch (error) {
@@ -204,10 +246,8 @@ export class Triage {
   }
 
   /** @param stages receives the schedule after each stage of the shrinking */
-  async #shrink(
-    { check, scheduleNumber, schedule, summary }: Failure,
-    stages: Schedule[],
-  ): Promise<KnownCause | undefined> {
+  async #shrink(failure: Failure, stages: Schedule[]): Promise<KnownCause | undefined> {
+    const { check, scheduleNumber, schedule, summary } = failure;
     const { lab, onShrinking, onKnownCause, onFinding } = this.#inputs;
     const finding: Finding = {
       check,
@@ -220,24 +260,28 @@ export class Triage {
       variants: [],
     };
     this.findings.push(finding);
+    const discard = (): unknown => this.findings.splice(this.findings.indexOf(finding), 1);
     onShrinking(finding);
     try {
-      const known = await this.#reduce(finding, stages, true);
+      const known = await this.#reduce(failure, finding, stages, true);
       if (known !== undefined) {
-        this.findings.pop();
+        discard();
         known.schedules.add(scheduleNumber);
         this.#merge(known, stages);
-        onKnownCause(known.finding);
+        onKnownCause(scheduleNumber, known.finding);
         return known;
       }
       finding.isShrunk = true;
-      await this.#tryOtherSeeds(finding);
+      await this.#askControl(finding);
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
       // Each finding costs a run from boot, so a check or a schedule gets only one that is not shrunk.
-      const related = this.findings.filter((other) => other.check === check || other.scheduleNumber === scheduleNumber);
-      if (!finding.isShrunk && related.filter(({ isShrunk }) => !isShrunk).length > 1) {
-        this.findings.pop();
+      const hasUnshrunk = this.findings.some(
+        (other) => other.status === 'open' && !other.isShrunk && isRelated(other, failure),
+      );
+      const mayBeKnown = stages.length < IDENTIFYING_STAGE_COUNT && this.#hasFinding(failure);
+      if (!finding.isShrunk && (hasUnshrunk || mayBeKnown)) {
+        discard();
         throw error;
       }
     }
@@ -246,7 +290,7 @@ export class Triage {
     if (finding.control === 'fail') {
       finding.status = 'also-in-control';
       this.#controlPatterns.push(...patterns);
-      onKnownCause(finding);
+      onKnownCause(scheduleNumber, finding);
       return undefined;
     }
     finding.status = 'open';
@@ -254,23 +298,24 @@ export class Triage {
     const { signature } = findFailure(finding.trial.summary, check) ?? {};
     const cause = { checks: listFailedChecks(finding), patterns, schedules: finding.schedules, finding, signature };
     this.#causes.push(cause);
+    if (finding.isShrunk) await this.#tryOtherSeeds(finding);
     return cause;
   }
 
   /** Shrinks the trial of a finding, and stops early if it has a known cause. */
-  async #reduce(finding: Finding, stages: Schedule[], cutsRecovery: boolean): Promise<KnownCause | undefined> {
-    const { experiments, timedExperiments, lab } = this.#inputs;
+  async #reduce(failure: Failure, finding: Finding, stages: Schedule[], cutsRecovery: boolean): Promise<KnownCause | undefined> {
     const { check, trial: original } = finding;
     const shorten = cutsRecovery ? (schedule: Schedule) => this.#shorten(schedule, finding) : undefined;
     const findFailing: FindFailing = async (candidates) => {
-      // The first two stages show whether a failure is accepted. The time limit must not turn it into a finding.
-      const isDecisive = stages.length < 2 && this.#mayBeAccepted(finding);
+      // The time limit must not turn an accepted failure into a finding.
+      const isDecisive = stages.length < IDENTIFYING_STAGE_COUNT && this.#mayBeAccepted(finding);
+      const experiments = isDecisive ? this.#getExperiments(failure) : this.#timedExperiments;
       const allowed = candidates.filter((candidate) => !this.#slipsIntoAccepted(check, stages[0], candidate));
-      const found = await (isDecisive ? experiments : timedExperiments).findFailing(check, allowed, { shorten });
+      const found = await experiments.findFailing(check, allowed, { shorten });
       finding.trial = found ?? finding.trial;
       return found;
     };
-    const shrinker = new Shrinker(check, original, findFailing, lab);
+    const shrinker = new Shrinker(check, original, findFailing, this.#inputs.lab);
     for (const stage of ['removeSteps', 'simplifySteps', 'reduceTimes', 'removeSteps'] as const) {
       await shrinker[stage]();
       stages.push(shrinker.best.schedule);
@@ -279,11 +324,11 @@ export class Triage {
     }
     if (!cutsRecovery || shrinker.best === original) return undefined;
     // The rest of the recovery can show other failures, or make the run inconclusive.
-    const complete = await timedExperiments.findFailing(check, [shrinker.best.schedule]);
+    const complete = await this.#timedExperiments.findFailing(check, [shrinker.best.schedule]);
     finding.trial = complete ?? original;
     if (complete !== undefined) return undefined;
     stages.length = 0;
-    return await this.#reduce(finding, stages, false);
+    return await this.#reduce(failure, finding, stages, false);
   }
 
   #findKnownCause(check: string, { schedule, summary }: Trial): KnownCause | undefined {
@@ -326,23 +371,36 @@ export class Triage {
     finding.variants.push(stages[0]!);
   }
 
-  async #tryOtherSeeds(finding: Finding): Promise<void> {
-    const { timedExperiments: experiments } = this.#inputs;
-    const otherSeedCount = isOutOfResources(finding) ? 0 : this.#inputs.otherSeedCount;
+  async #askControl(finding: Finding): Promise<void> {
+    const experiments = this.#timedExperiments;
     const { check, trial } = finding;
     const control = await experiments.askControl(check, trial.schedule);
-    if (control !== undefined) {
-      // With a marginal schedule, the control may have passed by luck.
-      const { failed } = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, 'control');
-      finding.control = failed > 0 ? 'fail' : control;
-    }
-    if (finding.control === 'fail') return;
+    if (control === undefined) return;
+    // With a marginal schedule, the control may have passed by luck.
+    const { failed } = await experiments.tryOtherSeeds(check, trial.schedule, this.#countSeeds(finding), 'control');
+    finding.control = failed > 0 ? 'fail' : control;
     if (finding.control === 'inconclusive')
       finding.controlProblem = await experiments.explainControl(check, trial.schedule);
-    finding.otherSeeds = await experiments.tryOtherSeeds(check, trial.schedule, otherSeedCount, {
-      shorten: (schedule) => this.#shorten(schedule, finding),
-    });
   }
+
+  async #tryOtherSeeds(finding: Finding): Promise<void> {
+    const { check, trial } = finding;
+    try {
+      finding.otherSeeds = await this.#timedExperiments.tryOtherSeeds(check, trial.schedule, this.#countSeeds(finding), {
+        shorten: (schedule) => this.#shorten(schedule, finding),
+      });
+    } catch (error) {
+      if (!(error instanceof OutOfTime)) throw error;
+    }
+  }
+
+  #countSeeds(finding: Finding): number {
+    return isOutOfResources(finding) ? 0 : this.#inputs.otherSeedCount;
+  }
+}
+
+function isRelated(finding: Finding, { check, scheduleNumber }: Failure): boolean {
+  return finding.check === check || finding.scheduleNumber === scheduleNumber;
 }
 
 /** Lists parts of an inconclusive schedule that may give a valid run. */

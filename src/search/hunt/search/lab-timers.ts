@@ -1,7 +1,6 @@
 import { maxOf } from '../../../base/collections/lists.ts';
-import type { Plan } from '../../../experiment/plan/plan.ts';
-import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
+import { estimateCostMs, estimateRecoveryMs } from '../run-cost.ts';
 import type { RunSummary } from '../run-summary.ts';
 import type { ScheduleStep } from '../schedule.ts';
 
@@ -21,10 +20,6 @@ const DEFAULT_TIMERS: Readonly<Record<string, { readonly detectS: number; readon
 
 /** The aging time of MAC addresses. Many other caches expire sooner. */
 const MIN_REFRESH_S = 300;
-/** The assumed length of a recovery that ends on a condition. */
-const TYPICAL_RECOVERY_MS = 30_000;
-/** Starting a run from a checkpoint and evaluating it take about as much CPU time as this much lab time. */
-const START_COST_MS = 20_000;
 /** A single run may have hit a node without importance. */
 const MIN_MEASURED_RUNS = 3;
 /** A faster reaction comes from the fault itself, and not from a timer. */
@@ -34,7 +29,7 @@ const SAME_TIMER_RATIO = 1.3;
 
 /** Estimates the timers of a lab: first from the reports and the defaults of its daemons, then from its reactions to faults. */
 export class LabTimers {
-  /** The cost of a run without faults, in lab time. Unlike CPU time, it is the same on every machine. */
+  /** The cost of a run without faults, in lab time. */
   readonly baseCostMs: number;
   /** A little more than the slowest periodic timer, such as the refresh of an OSPF LSA. */
   readonly refreshMs: number;
@@ -46,9 +41,9 @@ export class LabTimers {
   #measuredCount = 0;
 
   constructor({ plan, nodes }: HuntedLab, baseline: RunSummary) {
-    const recoveryMs = getRecoveryMs(plan);
+    const recoveryMs = estimateRecoveryMs(plan);
     const known = nodes.flatMap(({ services }) => services.flatMap((name) => DEFAULT_TIMERS[name] ?? []));
-    this.baseCostMs = START_COST_MS + Math.max(recoveryMs, (plan.recovery.extendedNs ?? 0) / NS_PER_MS);
+    this.baseCostMs = estimateCostMs({ steps: [] }, plan);
     this.refreshMs = (maxOf([MIN_REFRESH_S, ...known.map(({ refreshS = 0 }) => refreshS)]) * 7000) / 6;
     // The author of a scenario chooses a recovery that is longer than the timers of the lab.
     this.#guessMs = Math.min(Math.max(recoveryMs, 15_000), 45_000);
@@ -87,10 +82,4 @@ export class LabTimers {
       if (ms >= MIN_TIMER_MS && !isKnown) this.knownMs.push(ms);
     }
   }
-}
-
-function getRecoveryMs({ recovery }: Plan): number {
-  return recovery.type === 'time'
-    ? recovery.forNs / NS_PER_MS
-    : Math.min(recovery.atMostNs / NS_PER_MS, TYPICAL_RECOVERY_MS);
 }

@@ -82,7 +82,7 @@ function toSummary(schedule, { failed = [], outcome = failed.length > 0 ? 'fail'
 
 const NO_HISTORY = { hasResult: () => false, listSuspects: () => [], addSuspect: () => undefined };
 
-/** Returns the report, and the schedules in the order in which they were run. */
+/** Returns the report, the schedules in the order in which they were run, and those that the search has examined. */
 export async function runModeledHunt(prepared, model, options = {}) {
   const { runs = 40, slots = 1, seed = 1, mode = 'guided', control, countTurns = () => 1 } = options;
   const { history = NO_HISTORY, isTimeUp = () => false, onFinding = () => undefined } = options;
@@ -117,6 +117,9 @@ export async function runModeledHunt(prepared, model, options = {}) {
     onExcludedSuspect: (number) => excluded.push(number),
     onFinding: async (finding) => onFinding(finding),
   });
+  const searched = new Set();
+  const addCoverage = hunt.coverage.add.bind(hunt.coverage);
+  hunt.coverage.add = (trial) => (searched.add(trial.schedule), addCoverage(trial));
   await hunt.run(toSummary(NO_FAULTS, model(NO_FAULTS)));
   const header = {
     ...{ scenario: 'sites', file: 'sites.yml', controlFile: null, seed, search: mode, command: ['chaos', 'hunt'] },
@@ -126,7 +129,7 @@ export async function runModeledHunt(prepared, model, options = {}) {
   const { coverage, triage } = hunt;
   const saveExample = (name) => `${name}.yml`;
   const report = buildHuntReport({ ...prepared, header, coverage, triage, problems: [], saveExample });
-  return { schedules, excluded, report };
+  return { schedules, searched, excluded, report };
 }
 
 /** Returns a model in which the check `safe` fails if the predicate is true for the steps. */

@@ -90,11 +90,59 @@ describe('the cost of shrinking @slow', () => {
     assert.deepEqual([report.outcome, report.schedules.total, report.findings[0].scheduleNumber], ['fail', 1, 2]);
   });
 
-  it('gives the search half of the runs after the first finding, and explains every failure in the end', async () => {
+  it('keeps most of the lab time for the search, also while it shrinks the first finding', async () => {
+    const prepared = await prepare(path(), 'hunt: { kinds: [pause, kill, black-hole] }\n');
+    const model = failsIf((steps) => steps.filter(isPause).length > 1);
+    const options = { mode: 'random', runs: 1000, isTimeUp: ({ length }) => length >= 40 };
+    const { report, schedules, searched } = await runModeledHunt(prepared, model, options);
+    assert.equal(report.outcome, 'fail');
+    const addUp = (runs) => sumBy(runs, (schedule) => getScheduleEndMs(schedule) + 30_000);
+    for (let count = 10; count <= schedules.length; count++) {
+      const runs = schedules.slice(0, count);
+      const share = addUp(runs.filter((schedule) => searched.has(schedule))) / addUp(runs);
+      assert.ok(share > 0.5 && share < 0.9, `the search has ${share} of the first ${count} runs`);
+    }
+  });
+
+  it('shrinks one finding for each check before it tries other seeds or looks for a second cause', async () => {
+    const prepared = await prepare(path(), 'hunt: { kinds: [pause, kill, node-stop, node-pause], at-once: 1 }\n');
+    const first = [];
+    // The first two kinds of fault break one check, so the other check fails only later.
+    const model = ({ steps }) => {
+      if (steps.length !== 1) return {};
+      const { kind } = steps[0].fault;
+      if (!first.includes(kind)) first.push(kind);
+      return { failed: [first.indexOf(kind) < 2 ? 'safe' : 'settled'] };
+    };
+    const order = [];
+    const onFinding = ({ check }) => order.push(check);
+    const watched = (schedule) => (schedule.seed === 11 && order.push('last seed'), model(schedule));
+    await runModeledHunt(prepared, watched, { runs: 12, onFinding });
+    assert.deepEqual(order.slice(0, 3), ['safe', 'settled', 'last seed']);
+    assert.ok(order.lastIndexOf('safe') > 2, order.join());
+  });
+
+  it('does not search while it shrinks the last finding that is wanted', async () => {
+    const { report, searched } = await runModeledHunt(await prepare(path(), KINDS), failsOnPause, { maxFindings: 1 });
+    assert.deepEqual([searched.size, report.findings[0].otherSeeds.total], [1, 10]);
+  });
+
+  it('adds no unshrunk finding for a check that has a finding, and makes no run for it after the time limit', async () => {
+    const prepared = await prepare(path(), 'hunt: { kinds: [pause, kill, node-stop, node-pause], at-once: 1 }\n');
+    let isSaved = false;
+    let lateCount = 0;
+    const { report } = await runModeledHunt(
+      prepared,
+      failsIf(({ length }) => length > 0),
+      { isTimeUp: () => isSaved, onFinding: () => (isSaved = true), control: () => ((lateCount += isSaved), {}) },
+    );
+    assert.deepEqual([report.findings.map(({ isShrunk }) => isShrunk), lateCount], [[true], 0]);
+    assert.match(report.problems.join(), /the time was up before the cause of \d+ failed schedules/);
+  });
+
+  it('explains every failure in the end', async () => {
     const prepared = await prepare(path(), 'hunt: { kinds: [pause, kill, node-stop, node-pause], at-once: 1 }\n');
     const model = ({ steps }) => ({ failed: steps.length === 1 ? [steps[0].fault.kind] : [] });
-    const timed = await runModeledHunt(prepared, model, { runs: 1000, isTimeUp: ({ length }) => length >= 60 });
-    assert.ok(timed.report.schedules.total >= 24, `${timed.report.schedules.total} of 60 runs`);
     const { report } = await runModeledHunt(prepared, model, { runs: 12 });
     assert.deepEqual([report.problems, report.findings.every(({ isShrunk }) => isShrunk)], [[], true]);
     assert.equal(
