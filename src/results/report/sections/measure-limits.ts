@@ -1,3 +1,4 @@
+import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import type { Plan, PlannedCheck, PlannedMeasure } from '../../../experiment/plan/plan.ts';
 import { evaluate, getSignalPaths } from '../../../input/scenario/expression/evaluate.ts';
 import { printExpression } from '../../../input/scenario/expression/print.ts';
@@ -23,14 +24,14 @@ export function describeMeasureLimits(plan: Plan, result: MeasureResult): Pick<R
 /** A check limits a measure if it names it, or if it has a budget or a deadline for the same outage. */
 function listLimits(check: PlannedCheck, { name, form, expression, window }: PlannedMeasure): readonly number[] {
   if ('measures' in check) return listComparedNumbers(check.expression, (path) => check.measures[path]?.name === name);
-  if (!areOpposites(check.expression, expression)) return [];
-  if (check.form === 'always' && isSameTime(check.during, window)) {
+  if (check.form === 'always' && isSameTime(check.during, window) && areOpposites(check.expression, expression)) {
     const { longestNs, totalNs, episodes } = check.budget;
     const limit = form === 'longest' ? longestNs : form === 'time' ? totalNs : form === 'count' ? episodes : undefined;
     return limit === undefined ? [] : [limit];
   }
   const isOutageAfterEvent = (form === 'longest' || form === 'time') && window.endsAtNextFault === true;
-  return check.form === 'back' && isOutageAfterEvent && isSameTime(check.of, window.from) ? [check.withinNs] : [];
+  if (check.form !== 'back' || !isOutageAfterEvent || !isSameTime(check.of, window.from)) return [];
+  return areOpposites(check.expression, expression) ? [check.withinNs] : [];
 }
 
 /** A comparison under `or` or `not` is no limit, because the check can pass without it. */
@@ -56,8 +57,12 @@ function areOpposites(a: Expression, b: Expression): boolean {
   return negates(a, b) || negates(b, a);
 }
 
+/** With `during: each step`, every check is compared with every measure. */
+const getTimeKey = memoizeByIdentity((time: object) =>
+  JSON.stringify(time, ['from', 'to', 'graceNs', 'endsAtNextFault', 'of', 'edge', 'offsetNs']),
+);
+
 /** Compares two windows or two moments, whatever their spelling in the scenario. */
 function isSameTime<Time extends object>(a: Time, b: Time): boolean {
-  const keys = ['from', 'to', 'graceNs', 'endsAtNextFault', 'of', 'edge', 'offsetNs'];
-  return JSON.stringify(a, keys) === JSON.stringify(b, keys);
+  return getTimeKey(a) === getTimeKey(b);
 }
