@@ -19,6 +19,12 @@ import { readRunRecords } from './run-records.ts';
 /** The shrinker often asks for a schedule that it has just tried. */
 const MAX_RECENT_RUNS = 500;
 
+export interface RunOptions {
+  readonly signal: AbortSignal | undefined;
+  /** Set if later runs will have the same seed. */
+  readonly sharesStart?: boolean | undefined;
+}
+
 /** Makes the runs of a hunt, reduces each to its summary, and reuses the runs of an earlier hunt. */
 export class HuntRuns {
   readonly batch: TrialBatch;
@@ -46,7 +52,7 @@ export class HuntRuns {
   runBaseline(subject: HuntSubject, name: string): Promise<RunSummary> {
     return this.batch.run({
       // The first schedules have the same seed, so they continue from the start-up of this run.
-      plan: async () => ({ ...(await subject.createRequest(NO_FAULTS)), sharedUntilNs: [0] }),
+      plan: () => createSharedRequest(subject, NO_FAULTS),
       read: (run) => {
         const summary = summarize(run, subject, NO_FAULTS);
         this.#setups.push(run.identify());
@@ -86,29 +92,22 @@ export class HuntRuns {
     return size > 0 ? 'the saved runs' : undefined;
   }
 
-  run(
-    subject: HuntSubject,
-    schedule: Schedule,
-    options: { readonly startsFromBoot?: boolean; readonly signal?: AbortSignal | undefined } = {},
-  ): Promise<RunSummary> {
-    const { startsFromBoot = false, signal } = options;
+  run(subject: HuntSubject, schedule: Schedule, { signal, sharesStart }: RunOptions): Promise<RunSummary> {
     const key = this.#getKey(subject, schedule);
     this.#unusedKeys.delete(key);
-    const recentKey = `${key} ${startsFromBoot}`;
     const [oldest] = this.#recent.keys();
     if (oldest !== undefined && this.#recent.size > MAX_RECENT_RUNS) this.#recent.delete(oldest);
-    return getOrCreate(this.#recent, recentKey, () =>
+    return getOrCreate(this.#recent, key, () =>
       this.batch
         .run({
           key,
-          startsFromBoot,
           signal,
-          plan: () => subject.createRequest(schedule),
+          plan: () => (sharesStart === true ? createSharedRequest(subject, schedule) : subject.createRequest(schedule)),
           read: (run) => summarize(run, subject, schedule),
         })
         .catch((error: unknown) => {
           // A run that was stopped may be needed again.
-          this.#recent.delete(recentKey);
+          this.#recent.delete(key);
           throw error;
         }),
     );
@@ -138,6 +137,11 @@ export class HuntRuns {
     const kernel = losesPower ? this.#powerFailureKernel : '';
     return shortChecksum(`${controlSetup}${kernel}${schedule.seed}${subject.template.render(schedule)}`);
   }
+}
+
+/** Returns a request whose run saves a checkpoint at t = 0. */
+async function createSharedRequest(subject: HuntSubject, schedule: Schedule): Promise<RunRequest> {
+  return { ...(await subject.createRequest(schedule)), sharedUntilNs: [0] };
 }
 
 function summarize({ report, directory }: FinishedTrial, subject: HuntSubject, schedule: Schedule): RunSummary {

@@ -19,7 +19,7 @@ import type { ResultsDirectory } from '../trials/results-directory.ts';
 import { TrialAbort } from '../trials/trial-batch.ts';
 import { FindingFiles, getFindingId, UNFINISHED_NOTE } from './finding-files.ts';
 import { listOtherSeeds } from './hunt-journal.ts';
-import type { HuntRuns } from './hunt-runs.ts';
+import type { HuntRuns, RunOptions } from './hunt-runs.ts';
 import type { PreparedHunt } from './prepare-hunt.ts';
 import { readForcedStops, readLogMessages } from './run-records.ts';
 import { renderHtml } from '../../results/report/document/html.ts';
@@ -103,7 +103,7 @@ export class HuntSession {
       deadline: this.#deadline.signal,
       history: runs.getHistory(settings.seed, control),
       runner: {
-        run: (schedule, signal) => this.#runSchedule(schedule, signal),
+        run: (schedule, signal, sharesStart) => this.#runSchedule(schedule, { signal, sharesStart }),
         runControl:
           control &&
           (async (schedule, signal) => control.planSchedule(schedule) && runs.run(control, schedule, { signal })),
@@ -131,10 +131,10 @@ export class HuntSession {
   }
 
   /** Remembers a run that has used up the hunt's time without a result. */
-  async #runSchedule(schedule: Schedule, signal: AbortSignal | undefined): Promise<RunSummary> {
+  async #runSchedule(schedule: Schedule, options: RunOptions): Promise<RunSummary> {
     const { runs, prepared } = this.#inputs;
     const isEarly = this.#searchMs < this.#limitMs - Math.min(this.#limitMs / 2, SLOW_RUN_MS);
-    return runs.run(prepared.subject, schedule, { signal }).catch((error: unknown) => {
+    return runs.run(prepared.subject, schedule, options).catch((error: unknown) => {
       if (error instanceof OutOfTime && isEarly) this.#slowSchedules.push(schedule);
       throw error;
     });

@@ -57,6 +57,7 @@ export class Hunt {
   readonly #waiting: GeneratedSchedule[] = [];
   readonly #started: { readonly generated: GeneratedSchedule; readonly result: Promise<RunSummary | undefined> }[] = [];
   readonly #recoveries: RecoveryRecord;
+  readonly #startedSeeds = new Set([NO_FAULTS.seed]);
   readonly #examinedSuspects = new Set<string>();
   /** The number of the last schedule that has a result. */
   lastScheduleNumber = 0;
@@ -145,9 +146,11 @@ export class Hunt {
       if (generated === undefined || (isTimeUp() && !history.hasResult(generated.schedule))) return;
       this.#waiting.shift();
       const suspect = { number: this.#generatedCount - this.#waiting.length, schedule: generated.schedule };
+      const isNewSeed = !this.#startedSeeds.has(generated.schedule.seed);
+      this.#startedSeeds.add(generated.schedule.seed);
       this.#activeCount += 1;
       const result = runner
-        .run(generated.schedule, deadline)
+        .run(generated.schedule, deadline, isNewSeed)
         .then((summary) => {
           this.#activeCount -= 1;
           this.#recordSuspect({ ...suspect, summary });

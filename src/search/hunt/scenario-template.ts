@@ -147,7 +147,7 @@ export class ScenarioTemplate {
       .flatMap((check) => Object.entries(hasFaults ? check.measures : mapValues(check.measures, withoutLastFault)));
     const copy = (...keys: readonly string[]): YamlMap =>
       Object.fromEntries(keys.map((key) => [key, this.#source[key]]));
-    return formatScenarioYaml({
+    const text = formatScenarioYaml({
       ...title,
       lab: this.#getLab(),
       params: this.#getParams(),
@@ -162,6 +162,8 @@ export class ScenarioTemplate {
       'may-exit': select(this.#allowedExits),
       sweep: { seeds: schedule.seed },
     });
+    // Only a scenario with a timeline has a lead-in. With it, all runs of a seed have the same past until t = 0.
+    return hasFaults ? text : `${text}timeline: []\n`;
   }
 
   #getLab(): unknown {

@@ -1,5 +1,3 @@
-import assert from 'node:assert/strict';
-
 /** The examination of one failed check in one schedule. */
 interface Examination {
   readonly scheduleNumber: number;
@@ -66,8 +64,7 @@ export class ExaminationQueue {
 
   /** Pauses the active examination until it may make a run with this cost. */
   async waitForTurn(costMs: number): Promise<void> {
-    assert(this.#active !== undefined);
-    const { entry, stopped } = this.#active;
+    const { entry, stopped } = this.#active!;
     await new Promise<void>((resolve) => {
       entry.resume = resolve;
       stopped.resolve();

@@ -5,8 +5,11 @@ import type { Trial } from './shrink.ts';
 
 /** Runs schedules. The result depends only on the schedule, so it may come from a cache. */
 export interface ScheduleRunner {
-  /** If `signal` aborts before the run has ended, the promise rejects with its reason. */
-  readonly run: (schedule: Schedule, signal?: AbortSignal) => Promise<RunSummary>;
+  /**
+   * If `signal` aborts before the run has ended, the promise rejects with its reason.
+   * @param sharesStart true if later runs will have the same seed, so that a checkpoint of the start-up pays
+   */
+  readonly run: (schedule: Schedule, signal?: AbortSignal, sharesStart?: boolean) => Promise<RunSummary>;
   /** Runs the schedule in the control's lab. Returns undefined if its faults do not fit that lab. */
   readonly runControl?: ((schedule: Schedule, signal?: AbortSignal) => Promise<RunSummary | undefined>) | undefined;
   readonly isValid: (schedule: Schedule) => boolean;
@@ -57,7 +60,8 @@ export class Experiments {
     };
     // The search uses the other half of the slots.
     const width = Math.max(1, Math.floor(countSlots() / 2));
-    for await (const found of this.#testInOrder(candidates, shorten, width, test)) if (found !== undefined) return found;
+    for await (const found of this.#testInOrder(candidates, shorten, width, test))
+      if (found !== undefined) return found;
     return undefined;
   }
 
@@ -113,7 +117,10 @@ export class Experiments {
     test: (candidate: Candidate) => Promise<Result>,
   ): AsyncGenerator<Result> {
     for (let start = 0; start < schedules.length; start += width) {
-      const candidates = schedules.slice(start, start + width).filter(this.#runner.isValid).map((schedule) => ({ schedule, shorter: this.#shorten(schedule, shorten) }));
+      const candidates = schedules
+        .slice(start, start + width)
+        .filter(this.#runner.isValid)
+        .map((schedule) => ({ schedule, shorter: this.#shorten(schedule, shorten) }));
       let results: readonly PromiseSettledResult<Result>[] | undefined;
       for (const [index, { shorter }] of candidates.entries()) {
         await this.#waitForTurn?.(shorter);

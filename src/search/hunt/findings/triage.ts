@@ -303,7 +303,12 @@ export class Triage {
   }
 
   /** Shrinks the trial of a finding, and stops early if it has a known cause. */
-  async #reduce(failure: Failure, finding: Finding, stages: Schedule[], cutsRecovery: boolean): Promise<KnownCause | undefined> {
+  async #reduce(
+    failure: Failure,
+    finding: Finding,
+    stages: Schedule[],
+    cutsRecovery: boolean,
+  ): Promise<KnownCause | undefined> {
     const { check, trial: original } = finding;
     const shorten = cutsRecovery ? (schedule: Schedule) => this.#shorten(schedule, finding) : undefined;
     const findFailing: FindFailing = async (candidates) => {
@@ -385,10 +390,10 @@ export class Triage {
 
   async #tryOtherSeeds(finding: Finding): Promise<void> {
     const { check, trial } = finding;
+    const total = this.#countSeeds(finding);
+    const shorten = (schedule: Schedule): Schedule => this.#shorten(schedule, finding);
     try {
-      finding.otherSeeds = await this.#timedExperiments.tryOtherSeeds(check, trial.schedule, this.#countSeeds(finding), {
-        shorten: (schedule) => this.#shorten(schedule, finding),
-      });
+      finding.otherSeeds = await this.#timedExperiments.tryOtherSeeds(check, trial.schedule, total, { shorten });
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
     }

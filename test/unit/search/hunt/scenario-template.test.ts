@@ -128,6 +128,13 @@ compare: { baseline: old }`;
     assert.deepEqual(subject.planSchedule(SCHEDULE).settled, []);
   });
 
+  it('starts a run without faults in the same way as one with faults', async () => {
+    const subject = await open();
+    const { ready } = subject.planSchedule({ seed: 42, steps: [] });
+    assert.equal(ready.leadIn, 'full');
+    assert.deepEqual(ready, subject.planSchedule(SCHEDULE).ready);
+  });
+
   it('saves a scenario with its seed, a relative lab path and no reached check', async () => {
     const { data } = readScenario((await open()).template.renderSaved(SCHEDULE, { name: 'x', about: 'y' }), 'x.yml');
     assert.deepEqual(data.sweep, { seeds: 42 });
