@@ -30,6 +30,9 @@ const EXIT_CODES: Readonly<Record<FailureExplanation['answer'], number>> = {
   unknown: EXIT.inconclusive,
 };
 
+/** The failures that `prepare` has read, by the command's arguments. Evaluating a long run takes seconds. */
+const preparedFailures = new WeakMap<object, StoredFailure>();
+
 export const command = defineCommand({
   name: 'why',
   about: 'find the fault that caused a check to fail, by rerunning without one step at a time',
@@ -65,11 +68,12 @@ export const command = defineCommand({
     ],
   ],
   labHostMode: 'pass-connection',
-  prepare({ run, check }) {
-    if (run !== undefined) readFailure(run, check);
+  prepare(args) {
+    if (args.run !== undefined) preparedFailures.set(args, readFailure(args.run, args.check));
   },
-  run({ run, check, tries, json, quiet, jobs }, io, _host, hosts) {
-    const failure = readFailure(run ?? selectLatestRun(io), check);
+  run(args, io, _host, hosts) {
+    const { check, tries, json, quiet, jobs } = args;
+    const failure = preparedFailures.get(args) ?? readFailure(args.run ?? selectLatestRun(io), check);
     const out = join(failure.directory, TRIALS_DIRECTORY);
     // In real time, parallel runs would change each other's timing.
     const settings = { out, quiet, jobs: jobs ?? (failure.rerunRequest.place.clock === 'warp' ? undefined : 1) };
@@ -110,7 +114,7 @@ function formatExplanation({ sentences, repeat, trials }: FailureExplanation, { 
       ...formatEvidenceColumns(repeat),
     ],
     ...trials.map((trial) => [
-      formatTrialName(trial.without, pinnedPlan),
+      formatTrialName(trial, pinnedPlan),
       formatTrialTally(trial),
       ...formatEvidenceColumns(findWorstSample(trial)),
     ]),

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { parseFaultName } from '../../plugins/fault/fault-name.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';
 import { describeBuildDifferences } from '../runner/replay/compare-logs.ts';
 import type { StoredFailure } from '../runner/read/stored-failure.ts';
 import { readRunFile } from '../runner/directory/run-directory.ts';
-import { findCauses, type CauseFinding } from '../../search/why/find-causes.ts';
+import { findCauses, type CauseFinding, type RunTrial } from '../../search/why/find-causes.ts';
 import { describeFinding, formatTrialName, TRIAL_OUTCOME_LABELS } from '../../search/why/format-finding.ts';
 import { removeFaults } from '../../search/why/remove-faults.ts';
+import { skipEarlySteps } from '../../search/why/skip-early-steps.ts';
 import { toTrialSample, type TrialSample } from '../../search/why/trial.ts';
 import type { TrialBatch } from '../trials/trial-batch.ts';
 
@@ -57,22 +59,27 @@ export async function explainFailure(
     return sampled.finally(() => rmSync(join(directory, 'junit.xml'), { force: true }));
   };
   const { steps } = pinnedPlan;
-  const startsNs = steps.slice(-MAX_SHARED_PASTS).map(({ startNs }) => startNs);
+  const late = skipEarlySteps(pinnedPlan);
+  const startsNs = [...steps.slice(0, 1), ...steps.slice(1 - MAX_SHARED_PASTS)].map(({ startNs }) => startNs);
   const repeat = await run('unchanged', rerunRequest.plan, startsNs);
+  // If pinning has changed no step, the first control run would only repeat the start of this one.
+  const isRepeatControl =
+    repeat.sameBytes && steps.every((step) => rerunRequest.plan.steps.some((own) => isDeepStrictEqual(own, step)));
+  const runTrial: RunTrial = async (variant, tryIndex) => {
+    const { without, earlierMs } = variant;
+    const plan = removeFaults(earlierMs === undefined ? pinnedPlan : late!.plan, without, tryIndex);
+    const firstChanged = plan.steps.find(({ id }) => without.some((name) => parseFaultName(name).step === id));
+    // The control run with this seed is the same until that step.
+    const isShared = firstChanged !== undefined && tryIndex < MAX_SHARED_PASTS;
+    const { sameBytes: _sameBytes, ...sample } =
+      isRepeatControl && without.length === 0 && tryIndex === 0
+        ? repeat
+        : await run(formatTrialName(variant, pinnedPlan), plan, isShared ? [firstChanged.startNs] : []);
+    return sample;
+  };
   const finding: CauseFinding =
     repeat.outcome === 'fails'
-      ? await findCauses(steps, tries, async (without, tryIndex) => {
-          const plan = removeFaults(pinnedPlan, without, tryIndex);
-          const firstChanged = steps.find(({ id }) => without.some((name) => parseFaultName(name).step === id));
-          // The control run with this seed is the same until that step.
-          const sharedUntilNs = firstChanged && tryIndex < MAX_SHARED_PASTS ? [firstChanged.startNs] : [];
-          const { sameBytes: _sameBytes, ...sample } = await run(
-            formatTrialName(without, pinnedPlan),
-            plan,
-            sharedUntilNs,
-          );
-          return sample;
-        })
+      ? await findCauses(steps, tries, runTrial, late)
       : { answer: repeat.outcome === 'holds' ? 'not-repeated' : 'unknown', causes: [], trials: [] };
   const caveats = repeat.sameBytes ? [] : [formatNotIdenticalCaveat(failure, repeat)];
   const sentences = [...describeFinding(finding, pinnedPlan), ...caveats];

@@ -1,7 +1,14 @@
 import { getOrCreate } from '../../base/collections/maps.ts';
 import { formatFaultName } from '../../plugins/fault/fault-name.ts';
 import type { PlannedStep } from '../../experiment/plan/plan.ts';
-import { countSamples, findWorstSample, isFailureRateSignificant, type TrialSample, type Trial } from './trial.ts';
+import {
+  countSamples,
+  findWorstSample,
+  isFailureRateSignificant,
+  type TrialSample,
+  type Trial,
+  type TrialVariant,
+} from './trial.ts';
 
 /** The result of `chaos why`. A trial is a set of runs of the timeline with some steps removed. */
 export interface CauseFinding {
@@ -20,10 +27,11 @@ export interface CauseFinding {
   readonly trials: readonly Trial[];
 }
 
-/** Runs the timeline once without these steps or faults. Try 0 uses the seed of the original run. */
-export type RunTrial = (without: readonly string[], tryIndex: number) => Promise<TrialSample>;
+/** Runs a variant of the timeline once. Try 0 uses the seed of the original run. */
+export type RunTrial = (variant: TrialVariant, tryIndex: number) => Promise<TrialSample>;
 
 type CandidateStep = Pick<PlannedStep, 'id' | 'faults'>;
+type OpenTrial = Trial & { readonly samples: TrialSample[] };
 type CauseConclusion = Omit<CauseFinding, 'trials'>;
 
 /**
@@ -31,11 +39,32 @@ type CauseConclusion = Omit<CauseFinding, 'trials'>;
  * steps that are needed. Removing a step also changes the random outcomes after it. A failure therefore counts as gone
  * only if it is absent in all `tries` runs, and occurs often enough in the same number of control runs (with nothing
  * removed).
+ * @param late a short timeline without the early steps, which is searched first
  */
-export async function findCauses(steps: readonly CandidateStep[], tries: number, run: RunTrial): Promise<CauseFinding> {
-  const trials = new TrialRunner(tries, run);
-  const conclusion = await searchForCauses(steps, trials);
-  return { ...conclusion, trials: trials.all };
+export async function findCauses(
+  steps: readonly CandidateStep[],
+  tries: number,
+  run: RunTrial,
+  late?: Required<TrialVariant>,
+): Promise<CauseFinding> {
+  const full = new TrialRunner(tries, run, { without: [] });
+  const short = late && new TrialRunner(tries, run, { without: late.without, earlierMs: late.earlierMs });
+  const lateSteps = steps.filter(({ id }) => late?.without.includes(id) === false);
+  const conclusion = (short && (await searchLateSteps(lateSteps, short, full))) ?? (await searchForCauses(steps, full));
+  return { ...conclusion, trials: [...(short?.all ?? []), ...full.all] };
+}
+
+/** A cause in the short timeline counts only if the full timeline, with its original seed, also passes without it. */
+async function searchLateSteps(
+  steps: readonly CandidateStep[],
+  short: TrialRunner,
+  full: TrialRunner,
+): Promise<CauseConclusion | undefined> {
+  if ((await short.runOnce([])) !== 'fails') return undefined;
+  const conclusion = await searchForCauses(steps, short);
+  if (conclusion.answer !== 'needed') return undefined;
+  const outcomes = await Promise.all(conclusion.causes.map((cause) => full.runOnce([cause])));
+  return outcomes.every((outcome) => outcome === 'holds') ? conclusion : undefined;
 }
 
 async function searchForCauses(steps: readonly CandidateStep[], trials: TrialRunner): Promise<CauseConclusion> {
@@ -79,11 +108,14 @@ async function tryEachStepAlone(ids: readonly string[], trials: TrialRunner): Pr
 class TrialRunner {
   readonly #maxTries: number;
   readonly #run: RunTrial;
-  readonly #cache = new Map<string, Trial & { readonly samples: TrialSample[] }>();
+  readonly #base: TrialVariant;
+  readonly #cache = new Map<string, OpenTrial>();
 
-  constructor(tries: number, run: RunTrial) {
+  /** @param base the changes that all trials have in common */
+  constructor(tries: number, run: RunTrial, base: TrialVariant) {
     this.#maxTries = tries;
     this.#run = run;
+    this.#base = base;
   }
 
   get all(): readonly Trial[] {
@@ -91,7 +123,13 @@ class TrialRunner {
   }
 
   hasUnknown(): boolean {
-    return this.all.some((trial) => trial.without.length > 0 && countSamples(trial, 'unknown') > 0);
+    return [...this.#cache].some(([removed, trial]) => removed !== '' && countSamples(trial, 'unknown') > 0);
+  }
+
+  async runOnce(without: readonly string[]): Promise<TrialSample['outcome']> {
+    const trial = this.#getTrial(without);
+    await this.#extend(trial, 1);
+    return findWorstSample(trial).outcome;
   }
 
   /**
@@ -102,26 +140,26 @@ class TrialRunner {
     const trials = lists.map((without) => this.#getTrial(without));
     for (let tries = 1; tries < 2 * this.#maxTries; tries = 2 * tries + 1) {
       const open = trials.filter(({ samples }) => samples.every(({ outcome }) => outcome === 'holds'));
-      await Promise.all(open.map(({ without }) => this.#extend(without, Math.min(tries, this.#maxTries))));
+      await Promise.all(open.map((trial) => this.#extend(trial, Math.min(tries, this.#maxTries))));
     }
     return trials.map((trial) => findWorstSample(trial).outcome);
   }
 
   /** Returns 'fails' if the unchanged timeline fails often enough for the absence of the failure to be significant. */
   async runControl(): Promise<'fails' | 'luck' | 'unknown'> {
-    await this.#extend([], this.#maxTries);
     const trial = this.#getTrial([]);
+    await this.#extend(trial, this.#maxTries);
     if (isFailureRateSignificant(countSamples(trial, 'fails'), this.#maxTries)) return 'fails';
     return countSamples(trial, 'holds') > 0 ? 'luck' : 'unknown';
   }
 
-  async #extend(without: readonly string[], tries: number): Promise<void> {
-    const { samples } = this.#getTrial(without);
+  async #extend({ samples, ...variant }: OpenTrial, tries: number): Promise<void> {
     const missing = [...Array(tries).keys()].slice(samples.length);
-    samples.push(...(await Promise.all(missing.map((tryIndex) => this.#run(without, tryIndex)))));
+    samples.push(...(await Promise.all(missing.map((tryIndex) => this.#run(variant, tryIndex)))));
   }
 
-  #getTrial(without: readonly string[]): Trial & { readonly samples: TrialSample[] } {
-    return getOrCreate(this.#cache, without.join(' '), () => ({ without, samples: [] }));
+  #getTrial(without: readonly string[]): OpenTrial {
+    const variant = { ...this.#base, without: [...this.#base.without, ...without] };
+    return getOrCreate(this.#cache, without.join(' '), () => ({ ...variant, samples: [] }));
   }
 }

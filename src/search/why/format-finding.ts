@@ -1,8 +1,9 @@
-import { formatCount, formatList } from '../../base/text/format.ts';
+import { formatCount, formatList, formatNs } from '../../base/text/format.ts';
 import { parseFaultName } from '../../plugins/fault/fault-name.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';
+import { NS_PER_MS } from '../../input/scenario/units.ts';
 import type { CauseFinding } from './find-causes.ts';
-import { countSamples, findWorstSample, type TrialSample, type Trial } from './trial.ts';
+import { countSamples, findWorstSample, type TrialSample, type Trial, type TrialVariant } from './trial.ts';
 
 /** The label for the outcome of a trial run. The keys are the values in the JSON output. */
 export const TRIAL_OUTCOME_LABELS: Readonly<Record<TrialSample['outcome'], string>> = {
@@ -11,12 +12,19 @@ export const TRIAL_OUTCOME_LABELS: Readonly<Record<TrialSample['outcome'], strin
   unknown: 'inconclusive',
 };
 
-/** Formats a name such as 'without cut' or 'with only cut'. */
-export function formatTrialName(without: readonly string[], { steps }: Plan): string {
+/** Formats a name such as 'without cut' or 'with only cut (50 s earlier)'. */
+export function formatTrialName({ without, earlierMs }: TrialVariant, plan: Plan): string {
+  const name = describeSteps(without, plan);
+  return earlierMs === undefined ? name : `${name} (${formatNs(earlierMs * NS_PER_MS)} earlier)`;
+}
+
+function describeSteps(without: readonly string[], { steps }: Plan): string {
   if (without.length === 0) return 'with every step';
   if (without.length === 1) return `without ${formatList(without)}`;
   const kept = steps.map(({ id }) => id).filter((id) => !without.includes(id));
-  return kept.length === 0 ? 'without any step' : `with only ${formatList(kept)}`;
+  if (kept.length === 0) return 'without any step';
+  const faults = without.filter((name) => !steps.some(({ id }) => id === name));
+  return `with only ${formatList(kept)}${faults.length === 0 ? '' : `, without ${formatList(faults)}`}`;
 }
 
 /** Formats a tally such as 'passed in 3 of 3'. */
@@ -31,7 +39,7 @@ export function describeFinding(finding: CauseFinding, plan: Plan): readonly str
   return [
     describeAnswer(finding, plan),
     ...inconclusiveTrials.map(
-      ({ without }) => `A run ${formatTrialName(without, plan)} was inconclusive, so it gives no evidence.`,
+      (trial) => `A run ${formatTrialName(trial, plan)} was inconclusive, so it gives no evidence.`,
     ),
   ];
 }

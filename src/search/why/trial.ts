@@ -12,13 +12,19 @@ export interface TrialSample {
   readonly directory: string;
 }
 
-/** The runs of one variant of the timeline. */
-export interface Trial {
+/** The changes that a trial makes to the timeline. */
+export interface TrialVariant {
   /**
    * The removed steps, and removed faults as `step#index`. The list is empty for the control trial, which removes
    * nothing.
    */
   readonly without: readonly string[];
+  /** Set if the remaining steps start this much earlier. The removed steps then include all early ones. */
+  readonly earlierMs?: number;
+}
+
+/** The runs of one variant of the timeline. */
+export interface Trial extends TrialVariant {
   /** The first sample uses the seed of the original run. Each further sample uses different random draws. */
   readonly samples: readonly TrialSample[];
 }

@@ -3,7 +3,7 @@ import { labOutlivesRun } from '../../../results/check/validity/restart-failures
 import { explainEarlyEnd } from '../../../results/check/log/run-times.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
-import { dropLateSteps } from '../../../search/why/drop-late-steps.ts';
+import { endWhenDecided } from '../../../search/why/end-when-decided.ts';
 import { findFailedCheck } from '../../../search/why/failed-check.ts';
 import { toPinnedPlan } from '../../../search/why/pinned-plan.ts';
 import { rejectVendorLab } from '../driver.ts';
@@ -63,6 +63,6 @@ export function readFailure(directory: string, name: string | undefined): Stored
   }
   const rerunRequest = readRerunRequest(directory);
   const executedPlan = { ...rerunRequest.plan, steps: run.plan.steps };
-  const pinnedPlan = dropLateSteps(toPinnedPlan(executedPlan, events, context.times, check), check, context);
+  const pinnedPlan = endWhenDecided(toPinnedPlan(executedPlan, events, context.times, check), check, context);
   return { directory, check: check.name, digest, rerunRequest, pinnedPlan };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { evaluateCheck } from '../../../../src/results/check/evaluate-check.ts';
 import { createCheckContext } from '../../../../src/results/check/evaluate-run.ts';
-import { dropLateSteps } from '../../../../src/search/why/drop-late-steps.ts';
+import { endWhenDecided } from '../../../../src/search/why/end-when-decided.ts';
 import { toPinnedPlan } from '../../../../src/search/why/pinned-plan.ts';
 import { always, back, during, edge, makeRun, S, that } from '../../results/check/make-run.ts';
 
@@ -18,24 +18,30 @@ function shorten(check, probes = []) {
   });
   const context = createCheckContext(run, events);
   const result = evaluateCheck(check, context);
-  const plan = dropLateSteps(toPinnedPlan(run.plan, events, context.times, result), result, context);
+  const plan = endWhenDecided(toPinnedPlan(run.plan, events, context.times, result), result, context);
   return `${plan.steps.map(({ id }) => id).join('')} ${plan.recovery.forNs / S}`;
 }
 
-describe('dropLateSteps', () => {
+describe('endWhenDecided', () => {
   it('drops the steps that start well after the window, and observes the whole window', () => {
-    assert.equal(shorten(always('x == 1', {}, during('a'))), 'ab 10');
-    assert.equal(shorten(that('x == 1', edge('a', 'start', 1))), 'a 10');
+    assert.equal(shorten(always('x == 1', {}, during('a'))), 'ab 5');
+    assert.equal(shorten(that('x == 1', edge('a', 'start', 1))), 'a 5');
     assert.equal(shorten(always('x == 1', {}, during('a', 25))), 'ab 20');
   });
 
+  it('ends the recovery soon after the window, but never later than the run did', () => {
+    assert.equal(shorten(always('x == 1', {}, during('c'))), 'abc 5');
+    assert.equal(shorten(always('x == 1', {}, during('c', 3))), 'abc 8');
+    assert.equal(shorten(always('x == 1', {}, during('c', 9))), 'abc 10');
+  });
+
   it('keeps every step if a later one can matter', () => {
+    assert.equal(shorten(that('x == 1', edge('c', 'start', -45))), 'abc 5');
     const ledger = { id: 'orders', kind: 'ledger', params: {}, ok: {} };
     assert.equal(shorten(always('x == 1', {}, during('a')), [ledger]), 'abc 10');
     for (const check of [
       always('x == 1'),
       that('x == 1', edge('run', 'end', -85)),
-      that('x == 1', edge('c', 'start', -45)),
       that('x == 1', edge('ready', 'start', 1)),
       back('x == 1', edge('a', 'start'), 1),
     ]) {
