@@ -104,8 +104,7 @@ export const command = defineCommand({
 function formatExplanation({ sentences, repeat, trials }: FailureExplanation, { pinnedPlan }: StoredFailure): string {
   const formatEvidenceColumns = ({ directory, observed }: TrialSample): readonly string[] => [
     `run ${basename(directory)}`,
-    // The description of a crash ends with the daemon's last output, which is too long for a table.
-    observed.replace(/\. Last output: .*$/su, ''),
+    observed,
   ];
   const rows = [
     [

@@ -39,7 +39,8 @@ export function toTrialSample({ claims, checks, reason }: RunResult, name: strin
     observed,
     directory,
   });
-  const observed = checks.find((check) => check.name === name)?.observed ?? 'passed';
+  const result = checks.find((check) => check.name === name);
+  const observed = result?.observedBrief ?? result?.observed ?? 'passed';
   if (claim?.outcome === 'fail') return toSample('fails', observed);
   if (!isUsable(claims, 'failure')) return toSample('unknown', reason);
   if (claim?.outcome !== 'pass') return toSample('unknown', claim?.reason ?? 'the run did not evaluate this check');
