@@ -1,11 +1,11 @@
 /** The assumption "Margins around faults": a signal can show the effect of a fault slightly outside the fault. */
-import { maxOf, minOf } from '../../../base/collections/lists.ts';
+import { maxOf } from '../../../base/collections/lists.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { JITTER_RATIO } from '../../../model/events/sample-jitter.ts';
 import type { Expression } from '../../../model/signal/expression.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
 import { listSeconds } from '../log/probe-log.ts';
-import { listFaultPeriods } from '../log/run-times.ts';
+import { listFaultChanges } from '../log/run-times.ts';
 import { intersect } from '../time-spans.ts';
 import { REACTION_NS, type ReadWindow } from './assumptions.ts';
 import { getSampledPaths } from './earlier-terms.ts';
@@ -51,7 +51,7 @@ export function withoutFaultMargins(path: string, window: ReadWindow, log: Signa
 function getFlightTimes(flow: Flow, window: TimeSpan, log: SignalLog): Record<'usualNs' | 'longestNs', number> {
   const { seconds, timeoutNs, sendsPackets } = flow;
   const { times, linkDelayNs } = log;
-  const firstFaultNs = minOf(listFaultPeriods(times).map(({ fromNs }) => fromNs));
+  const firstFaultNs = listFaultChanges(times)[0] ?? Infinity;
   const latencies = [{ fromNs: firstFaultNs - HEALTHY_NS, toNs: firstFaultNs }, window].flatMap((span) =>
     listSeconds(seconds, span)
       .filter(({ since }) => since >= span.fromNs && since + NS_PER_S <= span.toNs)

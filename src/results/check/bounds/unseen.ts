@@ -1,8 +1,9 @@
 /** Where a state can have escaped the samples. `gapNs` is the length of the longest such state. */
-import { sumBy, unique } from '../../../base/collections/lists.ts';
+import { sumBy } from '../../../base/collections/lists.ts';
+import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-import { listFaultPeriods, type RunTimes } from '../log/run-times.ts';
+import { listFaultChanges, listFaultPeriods, type RunTimes } from '../log/run-times.ts';
 import { listOverlapping, mergeSpans, overlapsAny, totalNs } from '../time-spans.ts';
 import { REACTION_NS } from './assumptions.ts';
 
@@ -20,19 +21,17 @@ export function getUnseenNs(possible: readonly TimeSpan[], phases: readonly Time
 
 /** Splits a window wherever a fault starts or ends. The time before the first fault is not a phase. */
 export function splitAtFaultChanges(window: TimeSpan, times: RunTimes): readonly TimeSpan[] {
-  const changes = listFaultPeriods(times).flatMap(({ fromNs, toNs }) => [fromNs, toNs]);
-  const starts = unique(changes.map((ns) => Math.max(ns, window.fromNs)))
-    .filter((ns) => ns < window.toNs)
-    .sort((a, b) => a - b);
+  const changes = listFaultChanges(times);
+  const first = partitionPoint(changes, (ns) => ns > window.fromNs);
+  const inside = changes.slice(
+    first,
+    partitionPoint(changes, (ns) => ns >= window.toNs),
+  );
+  const starts = first > 0 && window.fromNs < window.toNs ? [window.fromNs, ...inside] : inside;
   return starts.map((fromNs, i) => ({ fromNs, toNs: starts[i + 1] ?? window.toNs }));
 }
 
-/** "Short faults and pauses": lists the faults, and the pauses between two faults, that fit between two samples. */
-export function listShortPeriods(
-  window: TimeSpan,
-  gapNs: number,
-  times: RunTimes,
-): Record<'shortFaults' | 'shortPauses', readonly TimeSpan[]> {
+const listFaultsAndPauses = memoizeByIdentity((times: RunTimes) => {
   const faults = listFaultPeriods(times).toSorted((a, b) => a.fromNs - b.fromNs);
   const pauses = faults
     .map(({ toNs }) => {
@@ -41,7 +40,17 @@ export function listShortPeriods(
     })
     .filter((pause) => totalNs([pause]) > REACTION_NS)
     .sort((a, b) => a.fromNs - b.fromNs);
+  return { faults, pauses };
+});
+
+/** "Short faults and pauses": lists the faults, and the pauses between two faults, that fit between two samples. */
+export function listShortPeriods(
+  window: TimeSpan,
+  gapNs: number,
+  times: RunTimes,
+): Record<'shortFaults' | 'shortPauses', readonly TimeSpan[]> {
+  const { faults, pauses } = listFaultsAndPauses(times);
   const selectShort = (spans: readonly TimeSpan[]): readonly TimeSpan[] =>
-    mergeSpans(spans.filter((span) => totalNs([span]) < gapNs && overlapsAny([window], span)));
+    mergeSpans(spans.filter((span) => span.toNs - span.fromNs < gapNs && overlapsAny([window], span)));
   return { shortFaults: selectShort(faults), shortPauses: selectShort(pauses) };
 }

@@ -1,4 +1,4 @@
-import { unique } from '../../../base/collections/lists.ts';
+import { maxOf, unique } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
@@ -40,7 +40,8 @@ export function createBlameLookup(
   // Built-in checks such as `no crashes` read no signals.
   if (check.signals.length === 0) return () => [];
   const conditions = listViolatingConditions(check, plan);
-  const window = { fromNs: check.window?.fromNs ?? 0, toNs: log.times.endNs };
+  const { fromNs = 0, toNs = log.times.endNs } = check.window ?? {};
+  const window = { fromNs, toNs: maxOf([toNs, ...check.violations.map((span) => span.toNs)]) };
   const spansByTerm = new Map<Expression, readonly TimeSpan[]>();
   const blame = (span: TimeSpan): readonly string[] => {
     // The built-in `settled` check looks at the final state.

@@ -1,4 +1,5 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
+import { unique } from '../../../base/collections/lists.ts';
+import { appendTo, getOrCreate, memoizeByIdentity } from '../../../base/collections/maps.ts';
 import type { PlannedStep } from '../../../experiment/plan/plan.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
@@ -215,9 +216,24 @@ function toPlannedTimes({ id, startNs, endNs, act }: PlannedStep, runEndNs: numb
 }
 
 /** Lists the periods in which the faults of each step were active. */
-export function listFaultPeriods({ steps }: RunTimes): readonly (TimeSpan & { readonly step: string })[] {
-  return [...steps.values()].flatMap(({ id, active }) => active.map((period) => ({ ...period, step: id })));
-}
+export const listFaultPeriods: (times: RunTimes) => readonly (TimeSpan & { readonly step: string })[] =
+  memoizeByIdentity(({ steps }) =>
+    [...steps.values()].flatMap(({ id, active }) => active.map((period) => ({ ...period, step: id }))),
+  );
+
+/** Lists the times at which a fault starts or ends, in order. */
+export const listFaultChanges: (times: RunTimes) => readonly number[] = memoizeByIdentity((times) =>
+  unique(listFaultPeriods(times).flatMap(({ fromNs, toNs }) => [fromNs, toNs])).toSorted((a, b) => a - b),
+);
+
+const groupFaultStepsByBoundary = memoizeByIdentity(({ steps }: RunTimes) => {
+  const byTime = new Map<number | null, StepTimes[]>();
+  for (const step of steps.values().filter(({ active }) => active.length > 0)) {
+    for (const atNs of unique([step.startNs, step.endNs, ...step.active.flatMap(({ fromNs, toNs }) => [fromNs, toNs])]))
+      appendTo(byTime, atNs, step);
+  }
+  return byTime;
+});
 
 /** A run can have thousands of fault periods, and thousands of windows that need them. */
 const knownTimesWithFaults = new WeakMap<RunTimes, readonly TimeSpan[]>();
@@ -259,8 +275,8 @@ export interface FaultBoundary {
 }
 
 /** Returns the start or end of a fault at exactly this time. A start has precedence. */
-export function findFaultBoundaryAt({ steps, endNs }: RunTimes, atNs: number): FaultBoundary | undefined {
-  const faultSteps = atNs >= endNs ? [] : [...steps.values()].filter(({ active }) => active.length > 0);
+export function findFaultBoundaryAt(times: RunTimes, atNs: number): FaultBoundary | undefined {
+  const faultSteps = atNs >= times.endNs ? [] : (groupFaultStepsByBoundary(times).get(atNs) ?? []);
   if (faultSteps.some(({ startNs, active }) => startNs === atNs || active.some(({ fromNs }) => fromNs === atNs))) {
     return { edge: 'start', beganNs: atNs };
   }

@@ -1,5 +1,6 @@
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { formatAssertion } from '../../../model/events/format-events.ts';
+import { selectEvents } from '../../../model/events/select-events.ts';
 import type { ChainEvent } from '../../../plugins/observe/chain.ts';
 import { formatStepSummary } from '../sections/excerpt.ts';
 import type { ChainSource } from './chain-source.ts';
@@ -45,7 +46,7 @@ export function collectStepEvents(span: TimeSpan, source: ChainSource): readonly
  * violated assertions, and gaps in the recorded data.
  */
 export function collectLabEvents(span: TimeSpan, { events }: ChainSource): readonly ChainEvent[] {
-  return events.flatMap((event) => {
+  return selectEvents(events, 'service-exited', 'service-started', 'node-down', 'assertion', 'gap').flatMap((event) => {
     const atNs = event.t;
     if (atNs < span.fromNs || atNs > span.toNs) return [];
     switch (event.type) {
@@ -63,7 +64,7 @@ export function collectLabEvents(span: TimeSpan, { events }: ChainSource): reado
       case 'gap':
         return [{ atNs, text: `records from ${event.source} were lost, so events may be missing here` }];
       default:
-        return [];
+        return event satisfies never;
     }
   });
 }
