@@ -5,22 +5,7 @@ import { getStepName } from '../../experiment/plan/steps/step-hints.ts';
 import type { RunFile } from '../../experiment/run-file/run-file.ts';
 import type { RandomEffect, RunResult, VerificationAxis } from './result.ts';
 
-/** A history stores only the text of a reason, so a note is recognized by its opening. */
-const OPENINGS = {
-  noFault: 'no fault was injected',
-  noFailover: 'no failover was visible',
-  noTraffic: 'no traffic hit the fault',
-  idle: 'a fault was idle',
-  belowLimit: 'traffic stayed below the rate limit',
-  missed: 'a random fault hit no packet',
-  mayHaveMissed: 'a random fault may have hit no packet',
-  unspread: 'the flows may not have spread',
-  /** Only earlier releases wrote this note. */
-  unsampled: 'an outage was too short to be sampled',
-} as const;
-
 const MAX_BATCH_NOTES = 5;
-const NOTE_START = new RegExp(`; (?=${Object.values(OPENINGS).join('|')})`, 'u');
 
 interface NoteEvidence extends Pick<RunResult, 'checks' | 'dose'> {
   readonly randomEffects: readonly RandomEffect[];
@@ -29,18 +14,14 @@ interface NoteEvidence extends Pick<RunResult, 'checks' | 'dose'> {
 
 export function listPassNotes({ plan }: RunFile, evidence: NoteEvidence): readonly string[] {
   const { checks, dose, randomEffects, hasUnspreadFlows = false } = evidence;
-  if (plan.isEmptiedByOnly === true) return [`${OPENINGS.noFault}, because 'only' excludes every fault`];
+  if (plan.isEmptiedByOnly === true) return ["no fault was injected, because 'only' excludes every fault"];
   const signals = checks.flatMap(({ untouched = [] }) => untouched);
   return [
     ...describeIdleFaults(dose),
     ...(signals.length === 0 ? [] : [describeUntouched(signals)]),
     ...describeMissedEffects(randomEffects),
-    ...(hasUnspreadFlows ? [`${OPENINGS.unspread} over all equal paths`] : []),
+    ...(hasUnspreadFlows ? ['the flows may not have spread over all equal paths'] : []),
   ];
-}
-
-export function withPassNotes(headline: string, passReason: string): string {
-  return appendPassNotes(headline, passReason.split(NOTE_START).slice(1));
 }
 
 export function appendPassNotes(headline: string, passNotes: readonly string[] = []): string {
@@ -62,7 +43,7 @@ export function summarizePassNotes(
 }
 
 export function describeUntouched(signals: readonly string[]): string {
-  return `${OPENINGS.noFailover}: the fault did not change ${joinFirst(unique(signals), 3)}`;
+  return `no failover was visible: the fault did not change ${joinFirst(unique(signals), 3)}`;
 }
 
 /**
@@ -88,10 +69,10 @@ function describeIdleFaults({ idle, faults }: VerificationAxis): readonly string
   );
   const onLinks = idle.filter((id) => !inNodes.includes(id));
   return [
-    ...describeSteps(OPENINGS.noTraffic, onLinks),
-    ...describeSteps(OPENINGS.idle, inNodes),
+    ...describeSteps('no traffic hit the fault', onLinks),
+    ...describeSteps('a fault was idle', inNodes),
     ...describeSteps(
-      OPENINGS.belowLimit,
+      'traffic stayed below the rate limit',
       belowLimit.map(({ step }) => step),
     ),
   ];
@@ -103,7 +84,7 @@ function describeMissedEffects(effects: readonly RandomEffect[]): readonly strin
     const steps = [...Map.groupBy(group, ({ step }) => getStepName(step))].map(
       ([step, own]) => `'${step}' (${unique(own.map(({ effect }) => effect)).join(', ')})`,
     );
-    return `${isCertain ? OPENINGS.missed : OPENINGS.mayHaveMissed} in ${formatList(steps)}`;
+    return `a random fault ${isCertain ? 'hit' : 'may have hit'} no packet in ${formatList(steps)}`;
   });
 }
 

@@ -1,5 +1,4 @@
 import { formatCount, formatList, toSentence } from '../../../base/text/format.ts';
-import { withPassNotes } from '../../check/pass-notes.ts';
 import { maxOf, unique } from '../../../base/collections/lists.ts';
 import { formatAdvice } from '../../report/batch/batch-checks.ts';
 import { Header } from '../../report/html/page/header.tsx';
@@ -204,13 +203,13 @@ function describeCarriedOverRuns(runs: readonly DashboardRun[]): string {
   return ` This result is from an earlier batch (${day}), and ${seeds} not run since. To update it, run "chaos run --last-failed".`;
 }
 
-/**
- * Returns the result of a run as text: the scenario's `answer`, preceded by the reason if the run did not pass. Without
- * an answer, returns only the reason.
- */
+/** Returns the scenario's `answer` and the reason for the outcome. The reason comes first unless the run passed. */
 export function describeDashboardRun({ answer, reason, outcome }: DashboardRun): string {
-  if (answer === '') return toSentence(reason);
-  return outcome === 'pass' ? toSentence(withPassNotes(answer, reason)) : `${toSentence(reason)} ${toSentence(answer)}`;
+  const parts = outcome === 'pass' ? [answer, reason] : [reason, answer];
+  return parts
+    .filter((part) => part !== '')
+    .map(toSentence)
+    .join(' ');
 }
 
 /**
