@@ -138,7 +138,7 @@ export class Review {
     this.#addFailureCases(setup, indicators, steady);
     for (const scenario of this.settings.scenarios) this.#addScenarioCase(scenario);
     if (this.topologies.old === undefined) {
-      await Promise.all(this.cases.flatMap((each) => (each.rounds === 0 ? this.#takeFirstRound(each) : [])));
+      await Promise.all(this.cases.flatMap((each) => (each.rounds === 0 ? this.#takeCrossedRound(each) : [])));
       this.crossings.planRounds(this.cases);
       await this.#takePlannedRounds();
       await this.#repeatClosePasses();
@@ -209,7 +209,7 @@ export class Review {
     for (const each of byRank.flatMap(([, cases]) => cases)) {
       if (!each.reviewCase.sides.includes('old')) references ??= missCount.then(() => this.#findReferences());
       const [earlierMissCount, ownReferences] = [missCount, references];
-      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeFirstRound(each)]).then(
+      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeCrossedRound(each)]).then(
         async ([known]) => {
           const listDifferences = (): readonly ValueDifference[] =>
             this.#judgeCase(each, 0, known, this.crossings.listSamples(each)).differences;
@@ -410,39 +410,56 @@ export class Review {
     this.cases.push({ reviewCase, scenario, rounds: 0, plannedRounds: this.settings.moments });
   }
 
-  async #takeRound(scheduled: ScheduledCase, round: number, isUrgent = false): Promise<void> {
-    scheduled.plannedRounds = Math.max(scheduled.plannedRounds, round + 1);
+  async #takeRound(scheduled: ScheduledCase, round: number, isUrgent: boolean): Promise<void> {
     await this.#sampler!.takeRound(scheduled.reviewCase, round, isUrgent);
     scheduled.rounds += 1;
   }
 
-  /** Starts again with a longer failure if a failover turns out to need one. */
-  async #takeFirstRound(scheduled: ScheduledCase): Promise<void> {
-    await this.#takeCrossedRound(scheduled);
-    const { failure, reviewCase } = scheduled;
+  /** Gives the cases this many rounds. A case starts again if its samples show that it needs another kind of run. */
+  async #takeRounds(counts: ReadonlyMap<ScheduledCase, number>, isUrgent: boolean): Promise<void> {
+    const due = [...counts].flatMap(([each, count]) =>
+      Array.from({ length: count - each.rounds }, (_, i) => ({ each, round: each.rounds + i })),
+    );
+    // The runs of one round share their checkpoints.
+    due.sort((a, b) => a.round - b.round);
+    const taken = due.map(({ each, round }) => ({ each, done: this.#takeRound(each, round, isUrgent) }));
+    const revisions = [...Map.groupBy(taken, ({ each }) => each)].map(async ([each, rounds]) => {
+      await Promise.all(rounds.map(({ done }) => done));
+      if (!(await this.#extendFailure(each))) return;
+      each.rounds = 0;
+      this.#sampler!.discard(each.reviewCase);
+      await this.#takeRounds(new Map([[each, counts.get(each)!]]), isUrgent);
+    });
+    await Promise.all(revisions);
+  }
+
+  /** Returns true if a failover has turned out to need a longer failure, which the case then gets. */
+  async #extendFailure(scheduled: ScheduledCase): Promise<boolean> {
+    const { failure, reviewCase, longFailure } = scheduled;
+    const { topologies, settings } = this;
     // The failure of a new element has no counterpart that could look equal.
-    if (failure === undefined || reviewCase.sides.length < listSides(this.topologies).length) return;
+    if (failure === undefined || reviewCase.sides.length < listSides(topologies).length) return false;
+    const { surveys, match } = this.setup!;
+    const setup = { runner: this.#runner, experiments: this.#experiments, topologies, match, tolerance: settings.tolerance };
     const trial = this.#toTrial(scheduled);
-    const long = await tryLongFailure(this.#runner, this.#experiments, this.topologies.new!, trial, reviewCase);
+    const long = await tryLongFailure(setup, trial, reviewCase, longFailure);
+    if (long === undefined) return false;
     scheduled.longFailure = long;
-    if (long?.failoverMs === undefined) return;
-    const surveys = listSides(this.setup!.surveys).map(([, survey]) => survey);
-    scheduled.timing = extendTiming(surveys, trial.timing, long.failoverMs);
-    scheduled.rounds = 0;
-    this.#sampler!.discard(reviewCase);
-    await this.#takeCrossedRound(scheduled);
+    if (long.failoverMs === undefined) return await this.#extendFailure(scheduled);
+    const all = listSides(surveys).map(([, survey]) => survey);
+    scheduled.timing = extendTiming(all, trial.timing, long.failoverMs);
+    return true;
   }
 
   #takeCrossedRound(scheduled: ScheduledCase, isUrgent = false): Promise<boolean> {
-    return this.crossings.takeRounds(scheduled, () => this.#takeRound(scheduled, scheduled.rounds, isUrgent));
+    return this.crossings.takeRounds(scheduled, () => {
+      scheduled.plannedRounds = Math.max(scheduled.plannedRounds, scheduled.rounds + 1);
+      return this.#takeRounds(new Map([[scheduled, scheduled.rounds + 1]]), isUrgent);
+    });
   }
 
-  /** Asks for the runs round by round, because the runs of one round share their checkpoints. */
-  async #takePlannedRounds(): Promise<void> {
-    const due = this.cases.flatMap((each) =>
-      Array.from({ length: each.plannedRounds - each.rounds }, (_, i) => ({ each, round: each.rounds + i })),
-    );
-    await Promise.all(due.sort((a, b) => a.round - b.round).map(({ each, round }) => this.#takeRound(each, round)));
+  #takePlannedRounds(): Promise<void> {
+    return this.#takeRounds(new Map(this.cases.map((each) => [each, each.plannedRounds])), false);
   }
 
   #getMaxPValue(): number {

@@ -1,5 +1,6 @@
 import { groupLinksByNode, type Topology } from '../../../model/topology/topology.ts';
-import { listStoppedNodes, type LabFailure } from './failures.ts';
+import type { Side } from '../sides.ts';
+import type { LabFailure } from './failures.ts';
 
 type Link = Topology['links'][number];
 
@@ -21,13 +22,13 @@ export function listLinksBetween({ links }: Topology, from: string, to: string):
   );
 }
 
-/** Lists the sets of nodes that still have cables to each other during a failure in the new lab. */
-export function listIslands({ nodes, links }: Topology, failure: LabFailure): readonly ReadonlySet<string>[] {
-  const stopped = listStoppedNodes(failure);
+/** Lists the sets of nodes that still have cables to each other during a failure, by their names on one side. */
+export function listIslands({ nodes, links }: Topology, { parts }: LabFailure, side: Side): readonly ReadonlySet<string>[] {
+  const stopped = parts.flatMap(({ element }) => (element.type === 'node' ? element.names[side] : []));
   const isDown = ({ id, a, b }: Link): boolean =>
     stopped.includes(a.node) ||
     stopped.includes(b.node) ||
-    failure.parts.some(({ element }) => element.type === 'link' && element.names.new === id);
+    parts.some(({ element }) => element.type === 'link' && element.names[side] === id);
   const linksByNode = groupLinksByNode(links.filter((link) => !isDown(link)));
   const islands: Set<string>[] = [];
   for (const { name } of nodes) {

@@ -40,6 +40,19 @@ describe('a review of two labs @slow', () => {
     assert.match(sentences.join(), /^When link core fails silently, [^.]* now lost for 90 s instead of 40 s\.$/u);
   });
 
+  it('finds no difference between two similar failovers of which only one outlasts the failure', async () => {
+    const labs = { old: { outage: only(CORE, 28_000) }, new: { outage: only(CORE, 31_000) } };
+    const { report } = await runModeledReview(labs, { holdMs: 30_000, kinds: ['black-hole'] });
+    assert.deepEqual([report.outcome, report.differences], ['pass', []]);
+  });
+
+  it('reports that the cable of a slow failover is gone', async () => {
+    const { up: _up, ...links } = LINKS;
+    const labs = { old: { outage: only(CORE, 40_000) }, new: { links, outage: only(CORE, Infinity) } };
+    const { sentences } = await runModeledReview(labs, { holdMs: 30_000, kinds: ['black-hole'] });
+    assert.match(sentences.join(), /now lost until the link recovers instead of for 40 s\.$/u);
+  });
+
   it('waits longer for a failover only if a cable leads around the failure, and says that none came', async () => {
     const outage = (failure) => (/core|left/u.test(failure) ? Infinity : 0);
     const { report, runs } = await runModeledReview({ old: { outage }, new: { outage } }, { kinds: ['black-hole'] });
@@ -705,6 +718,20 @@ describe('an audit of one lab @slow', () => {
   it('measures a failover that takes longer than the failure, instead of calling it a single point of failure', async () => {
     const { report } = await runModeledReview({ new: { outage: only(CORE, 90_000) } }, { holdMs: 30_000 });
     assert.deepEqual([report.outcome, report.failures[0].outage], ['pass', 90_000]);
+  });
+
+  it('measures a failover that takes longer than the failure only with a later seed', async () => {
+    const outage = (failure, _chance, _fromBoot, seed) => (failure !== CORE ? 0 : seed === 2 ? 90_000 : 20_000);
+    const { report } = await runModeledReview({ new: { outage } }, { holdMs: 30_000, kinds: ['black-hole'] });
+    assert.deepEqual([report.outcome, report.failures[0].outage], ['pass', 90_000]);
+  });
+
+  it('measures a brief outage that starts just before the end of the failure', async () => {
+    const signal = 'ipv4.reaches["h1","h2"]';
+    const events = [false, true].map((value, i) => ({ t: 30.5e9 + i * 6e9, type: 'signal', signal, value }));
+    const model = { lateEvents: (failure) => (failure === CORE ? events : []) };
+    const { report } = await runModeledReview({ new: model }, { holdMs: 30_000, kinds: ['black-hole'] });
+    assert.deepEqual([report.outcome, report.failures[0].outage], ['pass', 6000]);
   });
 
   for (const [model, outcome, expected] of [
