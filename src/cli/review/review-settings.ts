@@ -40,8 +40,7 @@ export const reviewOptions = {
   moments: {
     type: 'string',
     value: 'N',
-    about:
-      'try each failure with at least N seeds. An audit searches the worst moment in each (default: 1, or 2 in a comparison of up to 40 failures)',
+    about: 'search the worst moment of each failure in at least N seeds (default: 1)',
     schema: between(1, 100),
   },
   tolerance: {

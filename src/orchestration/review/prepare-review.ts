@@ -6,13 +6,7 @@ import { findAllowedLines, type AllowedFailure } from '../../model/topology/allo
 import type { Topology } from '../../model/topology/topology.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { MAX_ENDPOINTS } from '../../search/review/lab/endpoints.ts';
-import {
-  checkFailureCount,
-  countFailures,
-  FAILURE_KINDS,
-  HARD_KINDS,
-  isHardKind,
-} from '../../search/review/lab/failures.ts';
+import { checkFailureCount, FAILURE_KINDS, HARD_KINDS, isHardKind } from '../../search/review/lab/failures.ts';
 import type { ScenarioDraft } from '../../search/review/review-runner.ts';
 import type { ReviewSettings } from '../../search/review/review.ts';
 import type { UserScenario } from '../../search/review/sampling/user-scenario.ts';
@@ -64,7 +58,6 @@ export interface PreparedReview {
 }
 
 const MAX_SCENARIO_CASES = 200;
-const MAX_FAILURES_FOR_TWO_MOMENTS = 40;
 
 /** Reads and validates all inputs of a review, before anything runs. */
 export async function prepareReview(
@@ -115,8 +108,7 @@ export async function prepareReview(
     settings: {
       ...selection,
       seeds: { old: args.seed, new: args['new-seed'] ?? args.seed },
-      moments:
-        args.moments ?? (isAudit || countFailures(topologies.new!, selection) > MAX_FAILURES_FOR_TWO_MOMENTS ? 1 : 2),
+      moments: args.moments ?? 1,
       tolerance: args.tolerance,
       holdMs: args.hold && Math.round(args.hold / NS_PER_MS),
       recoveryMs: args.recovery && Math.round(args.recovery / NS_PER_MS),

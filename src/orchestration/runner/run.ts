@@ -178,8 +178,8 @@ function searchInSetup(
 ): Promise<SearchResult> {
   return findWorstCase({
     plan: written.plan,
-    // The only trials that search are those of an audit.
-    isAudit: isTrial === true,
+    // The only trials that search are those of a review.
+    isReview: isTrial === true,
     scratchPath,
     caller,
     async runPlan(plan, directory, past, progress) {

@@ -24,7 +24,7 @@ type PlanRunner = (plan: Plan, directory: string, past: SharedPast, progress: Ru
 
 interface SearchRequest {
   readonly plan: Plan;
-  readonly isAudit: boolean;
+  readonly isReview: boolean;
   readonly scratchPath: string;
   readonly caller: Caller;
   readonly runPlan: PlanRunner;
@@ -62,7 +62,7 @@ export function checkWorstCase({
 
 export async function findWorstCase({
   plan,
-  isAudit,
+  isReview,
   scratchPath,
   caller,
   runPlan,
@@ -73,7 +73,7 @@ export async function findWorstCase({
   const run: TrialRunner = async (trialPlan, unchangedNs) => {
     count += 1;
     const directory = join(scratchPath, String(count));
-    const past = { isTrial: isAudit, watchedPlan: plan, sharedUntilNs: [0, unchangedNs], framesFromNs: unchangedNs };
+    const past = { isTrial: isReview, watchedPlan: plan, sharedUntilNs: [0, unchangedNs], framesFromNs: unchangedNs };
     const progress = new RecordedProgress();
     recordings.set(directory, progress);
     const { result, reportSource } = await runPlan(trialPlan, directory, past, progress.listener);
@@ -95,7 +95,7 @@ export async function findWorstCase({
       },
     };
   };
-  const found = await searchWorstCase(plan, { run, isAudit }, (name) =>
+  const found = await searchWorstCase(plan, { run, isReview }, (name) =>
     log(`searching for the worst moment of ${name}`),
   );
   return { ...found, progress: recordings.get(found.worst.directory)! };

@@ -25,18 +25,16 @@ import type { ReviewRunner } from './review-runner.ts';
 import { assessFailures, FAILING_SEVERITIES, isClosePass, type Assessment } from './sampling/assess-failures.ts';
 import { explainUnconfirmed, findDisagreement, type BootCheck } from './sampling/boot-check.ts';
 import { Crossings } from './sampling/crossings.ts';
+import type { FailureTrial } from './sampling/failure-trial.ts';
 import {
-  FIRST_FOLLOW_UP,
   findMainDifference,
   findWorstSample,
-  getMaxPValue,
   judgeCase,
-  planRounds,
   type CaseJudgement,
   type OldValues,
   type ValueDifference,
 } from './sampling/judge.ts';
-import { LabExperiment, STEADY_MS, type FailureTrial } from './sampling/lab-experiment.ts';
+import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
 import { testPredictions } from './sampling/prediction-test.ts';
 import { RouteEvidence } from './sampling/route-evidence.ts';
 import { STEADY_CASE, type CaseSample, type ReviewCase } from './sampling/sample.ts';
@@ -44,6 +42,7 @@ import { getRoundSeed, Sampler } from './sampling/sampler.ts';
 import type { ScheduledCase } from './sampling/scheduled-case.ts';
 import { tryLongFailure } from './sampling/slow-failover.ts';
 import { draftUserScenario, readUserRun, type UserScenario } from './sampling/user-scenario.ts';
+import { listHidingKeys } from './sampling/worst-moment.ts';
 import { listSides, mapSides, mapSidesAsync, type PerSide, type Side } from './sides.ts';
 
 export interface ReviewSettings extends FailureSelection {
@@ -78,10 +77,12 @@ type References = ReadonlyMap<string, ReadonlyMap<string, number>>;
 const MIN_STEADY_ROUNDS = 2;
 /** The seed sets the distance between the timers of two nodes, which the search cannot change. */
 const CLOSE_PASS_ROUNDS = 5;
+/** Most differences that are due to chance are gone after this many rounds. */
+const SUSPECT_ROUNDS = 3;
 
 /**
- * Surveys the labs, and tries their failures. An audit searches the worst moment of each one. A comparison samples
- * moments, and spends more runs on the cases in which the sides differ.
+ * Surveys the labs, and searches the worst moment of each of their failures. A comparison spends more seeds on the cases
+ * in which the sides differ.
  */
 export class Review {
   readonly settings: ReviewSettings;
@@ -103,6 +104,8 @@ export class Review {
   readonly #onDifference: DifferenceListener | undefined;
   #sampler: Sampler | undefined;
   #experiments: PerSide<LabExperiment> = {};
+  /** The number of wrong predictions in the cases that have been examined so far. */
+  #missCount = Promise.resolve(0);
 
   constructor(
     topologies: PerSide<Topology>,
@@ -147,9 +150,13 @@ export class Review {
         findings.map(({ scheduled, evidence }) => this.#checkFromBoot(scheduled, evidence[0]!.sample, 'worse')),
       );
     } else {
-      await this.#screen();
+      await this.#examine(false);
       this.crossings.planRounds(this.cases);
-      await this.#followSuspects();
+      for (const [each, { gaps }] of this.judge())
+        if (gaps.length > 0) each.plannedRounds = Math.max(each.plannedRounds, 2 * this.settings.moments);
+      await this.#takePlannedRounds();
+      // Rare differences are the most expensive part of a review, and they cannot change a failure.
+      if (!this.#hasFailed()) await this.#examine(true);
     }
   }
 
@@ -172,18 +179,16 @@ export class Review {
 
   /** Compares the sides in every case, with the samples so far. */
   judge(): ReadonlyMap<ScheduledCase, CaseJudgement> {
-    const [maxPValue, references] = [this.#getMaxPValue(), this.#findReferences()];
-    return new Map(this.cases.map((each) => [each, this.#judgeCase(each, maxPValue, references)]));
+    const references = this.#findReferences();
+    return new Map(this.cases.map((each) => [each, this.#judgeCase(each, references)]));
   }
 
-  /** @param maxPValue the threshold of the exceedance test. With 0, only predictions confirm a difference. */
   #judgeCase(
     { failure, reviewCase, predicted }: ScheduledCase,
-    maxPValue: number,
     references: References | undefined,
     samples = reviewCase.samples,
   ): CaseJudgement {
-    const settings = { minSamples: this.settings.moments, tolerance: this.settings.tolerance, maxPValue, predicted };
+    const settings = { minSamples: this.settings.moments, tolerance: this.settings.tolerance, predicted };
     if (failure === undefined || existsOn(failure, 'old')) return judgeCase(samples, settings);
     // The failure of a new element is compared with the worst failure of the same kind that the old lab survived.
     const getOldValues: OldValues = (of) => {
@@ -197,39 +202,40 @@ export class Review {
   }
 
   /**
-   * Gives each case its first round, and follows a difference up at once. A case waits only for the results of earlier
+   * Gives each case at least one round, and follows a difference up at once. A case waits only for the results of earlier
    * cases, so the set of runs does not depend on the order in which they end.
+   * @param isPatient whether to follow the differences that only some rounds show
    */
-  async #screen(): Promise<void> {
+  async #examine(isPatient: boolean): Promise<void> {
     const byRank = [...Map.groupBy(this.cases, (each) => this.#rank(each))].sort(([a], [b]) => a - b);
     const work: Promise<unknown>[] = [];
     const routes = new RouteEvidence(this.#runner, this.#sampler!, this.#experiments);
-    let missCount = Promise.resolve(0);
     let references: Promise<References> | undefined;
     for (const each of byRank.flatMap(([, cases]) => cases)) {
-      if (!each.reviewCase.sides.includes('old')) references ??= missCount.then(() => this.#findReferences());
-      const [earlierMissCount, ownReferences] = [missCount, references];
-      const screened = Promise.all([ownReferences, each.rounds === 0 && this.#takeCrossedRound(each)]).then(
+      if (!each.reviewCase.sides.includes('old')) references ??= this.#missCount.then(() => this.#findReferences());
+      const [earlierMissCount, ownReferences] = [this.#missCount, references];
+      const examined = Promise.all([ownReferences, each.rounds === 0 && this.#takeCrossedRound(each)]).then(
         async ([known]) => {
           const listDifferences = (): readonly ValueDifference[] =>
-            this.#judgeCase(each, 0, known, this.crossings.listSamples(each)).differences;
-          const isExplained = routes.explains(each.failure, listDifferences());
-          const result = await testPredictions({
+            this.#judgeCase(each, known, this.crossings.listSamples(each)).differences;
+          const isExplained = !isPatient && routes.explains(each.failure, listDifferences());
+          const missCount = await testPredictions({
             listDifferences,
-            checkRoutes: isExplained ? (round) => routes.holdsIn(round) : undefined,
             takeRound: () => this.#takeCrossedRound(each, true),
+            onConfirmed: (confirmed) => (each.predicted = new Map([...(each.predicted ?? []), ...confirmed])),
+            checkRoutes: isExplained ? (round) => routes.holdsIn(round) : undefined,
+            isPatient,
             tolerance: this.settings.tolerance,
             earlierMissCount,
           });
-          each.predicted = result.confirmed;
-          if (result.missCount > 0) each.plannedRounds = Math.max(each.plannedRounds, FIRST_FOLLOW_UP);
-          return { ...result, judgement: this.#judgeCase(each, 0, known) };
+          if (missCount > 0 && !isPatient) each.plannedRounds = Math.max(each.plannedRounds, SUSPECT_ROUNDS);
+          return { missCount, judgement: this.#judgeCase(each, known) };
         },
       );
-      missCount = Promise.all([earlierMissCount, screened]).then(([earlier, own]) => earlier + own.missCount);
-      work.push(screened.then(({ judgement }) => this.#confirmDifference(each, judgement)));
+      this.#missCount = Promise.all([earlierMissCount, examined]).then(([earlier, own]) => earlier + own.missCount);
+      work.push(examined.then(({ judgement }) => this.#confirmDifference(each, judgement)));
     }
-    await Promise.all([missCount, ...work]);
+    await Promise.all([this.#missCount, ...work]);
   }
 
   /** Returns a lower number for a case that is more likely to differ. Failures of new elements need all others first. */
@@ -246,21 +252,11 @@ export class Review {
     return (before === after ? 3 : 1) + Number(getKinds(failure) !== 'black-hole');
   }
 
-  /** Takes the planned rounds, and adds more until the review has failed or each suspect is gone. */
-  async #followSuspects(): Promise<void> {
-    do {
-      await this.#takePlannedRounds();
-      const judged = [...this.judge()];
-      await Promise.all(judged.map(([each, judgement]) => this.#confirmDifference(each, judgement)));
-      // Further rounds are the most expensive part of a review, and they cannot change a failure.
-      const hasFailed = judged.some(([{ bootCheck }, judgement]) => {
-        const change = findMainDifference(judgement)?.change ?? 'better';
-        return change !== 'better' && explainUnconfirmed(bootCheck, change) === undefined;
-      });
-      if (hasFailed) return;
-      const settings = { minSamples: this.settings.moments, maxPValue: this.#getMaxPValue() };
-      for (const [each, judgement] of judged) each.plannedRounds = planRounds(judgement, each.rounds, settings);
-    } while (this.cases.some(({ rounds, plannedRounds }) => plannedRounds > rounds));
+  #hasFailed(): boolean {
+    return [...this.judge()].some(([{ bootCheck }, judgement]) => {
+      const change = findMainDifference(judgement)?.change ?? 'better';
+      return change !== 'better' && explainUnconfirmed(bootCheck, change) === undefined;
+    });
   }
 
   /** Repeats the worst sample of a confirmed difference from boot, unless that has been done. */
@@ -302,9 +298,9 @@ export class Review {
       audited !== undefined && endpoints.length === 0 && chosen.endpoints.some(({ isRouter }) => !isRouter);
     // A database server can be a router, and its clients need their flows to it.
     const traffic = leadsWithHosts && !audited.signals.has('database.primaries') ? separateRouters(chosen) : chosen;
-    const flowsPerPair = audited === undefined ? 1 : chooseFlowsPerPair(traffic, audited);
-    if (rate !== undefined) checkRate(rate, traffic, flowsPerPair);
     const all = listSides(surveys).map(([, survey]) => survey);
+    const flowsPerPair = chooseFlowsPerPair(traffic, all);
+    if (rate !== undefined) checkRate(rate, traffic, flowsPerPair);
     const routeDifferences =
       surveys.old && surveys.new ? listRouteDifferences({ old: surveys.old, new: surveys.new }, match) : [];
     return {
@@ -393,10 +389,15 @@ export class Review {
     }
   }
 
-  #toTrial({ failure, timing }: ScheduledCase): FailureTrial {
+  #toTrial({ failure, timing, unsearchedKeys = [] }: ScheduledCase): FailureTrial {
     const setup = this.setup!;
-    const excusedNodes = this.topologies.old === undefined ? listExcusedNodes(failure!, setup) : undefined;
-    return { failure: failure!, timing: timing ?? setup.timing, excusedNodes };
+    return {
+      failure: failure!,
+      timing: timing ?? setup.timing,
+      isAudit: this.topologies.old === undefined,
+      excusedNodes: listExcusedNodes(failure!, setup),
+      unsearchedKeys,
+    };
   }
 
   #addScenarioCase(scenario: UserScenario): void {
@@ -425,7 +426,7 @@ export class Review {
     const taken = due.map(({ each, round }) => ({ each, done: this.#takeRound(each, round, isUrgent) }));
     const revisions = [...Map.groupBy(taken, ({ each }) => each)].map(async ([each, rounds]) => {
       await Promise.all(rounds.map(({ done }) => done));
-      if (!(await this.#extendFailure(each))) return;
+      if (!(await this.#extendFailure(each)) && !this.#narrowSearch(each)) return;
       each.rounds = 0;
       this.#sampler!.discard(each.reviewCase);
       await this.#takeRounds(new Map([[each, counts.get(each)!]]), isUrgent);
@@ -440,7 +441,13 @@ export class Review {
     // The failure of a new element has no counterpart that could look equal.
     if (failure === undefined || reviewCase.sides.length < listSides(topologies).length) return false;
     const { surveys, match } = this.setup!;
-    const setup = { runner: this.#runner, experiments: this.#experiments, topologies, match, tolerance: settings.tolerance };
+    const setup = {
+      runner: this.#runner,
+      experiments: this.#experiments,
+      topologies,
+      match,
+      tolerance: settings.tolerance,
+    };
     const trial = this.#toTrial(scheduled);
     const long = await tryLongFailure(setup, trial, reviewCase, longFailure);
     if (long === undefined) return false;
@@ -449,6 +456,15 @@ export class Review {
     const all = listSides(surveys).map(([, survey]) => survey);
     scheduled.timing = extendTiming(all, trial.timing, long.failoverMs);
     return true;
+  }
+
+  /** Returns true if the search must leave out further permanent outages, which it then does. */
+  #narrowSearch(scheduled: ScheduledCase): boolean {
+    if (scheduled.failure === undefined) return false;
+    const trial = this.#toTrial(scheduled);
+    const hiding = listHidingKeys(trial, scheduled.reviewCase);
+    scheduled.unsearchedKeys = [...trial.unsearchedKeys, ...hiding];
+    return hiding.length > 0;
   }
 
   #takeCrossedRound(scheduled: ScheduledCase, isUrgent = false): Promise<boolean> {
@@ -460,11 +476,6 @@ export class Review {
 
   #takePlannedRounds(): Promise<void> {
     return this.#takeRounds(new Map(this.cases.map((each) => [each, each.plannedRounds])), false);
-  }
-
-  #getMaxPValue(): number {
-    const cases = this.cases.map(({ reviewCase }) => reviewCase);
-    return getMaxPValue(cases, this.settings.tolerance);
   }
 
   #findReferences(): References {

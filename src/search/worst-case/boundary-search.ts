@@ -83,20 +83,20 @@ export class BoundarySearch {
   }
 
   async search(): Promise<BoundaryResult> {
-    const { run, isAudit } = this.#context;
+    const { run, isReview } = this.#context;
     const [written] = this.#moments as [Moment];
     const outages = written.outages.toSorted((a, b) => Number(b.isChecked) - Number(a.isChecked));
     const lengthNs = this.#getFaultLengthNs();
     const valuesNs = outages.flatMap(({ valueNs }) => (valueNs === undefined || valueNs === Infinity ? [] : valueNs));
     const isHandled = valuesNs.length > 0 && valuesNs.every((ns) => ns > 0 && ns < 0.9 * lengthNs);
-    const watchNs = Math.min(MAX_WATCH_NS, isHandled || isAudit ? 3 * maxOf([NS_PER_S, ...valuesNs]) : Infinity);
+    const watchNs = Math.min(MAX_WATCH_NS, isHandled || isReview ? 3 * maxOf([NS_PER_S, ...valuesNs]) : Infinity);
     const needsTraffic = outages.length === 0 || valuesNs.length > 0;
     const traffic = needsTraffic
       ? await suggestMoments(this.#boundary, this.#room, this.#written, { watchNs, lengthNs }, run)
       : [];
     const earliestNs = -Math.floor(this.#room.earlierNs);
     const latestNs = this.#room.canDelay ? MAX_DELAY_NS : 0;
-    const setting = { earliestNs, latestNs, lengthNs, isPermanent: isAudit, traffic };
+    const setting = { earliestNs, latestNs, lengthNs, isPermanent: isReview, traffic };
     if (outages.length === 0) await this.#tryTraffic(setting);
     const shapes: MomentCurve['shape'][] = [];
     // A moment that was tried for one outage can reopen the search for another.
@@ -157,7 +157,7 @@ export class BoundarySearch {
   async #runShort(atNs: number): Promise<MomentTrial | undefined> {
     const { outages } = this.#moments[0]!;
     const lengthNs = getNeededLengthNs(outages);
-    if (!this.#context.isAudit || !this.#room.followsPause || lengthNs >= this.#getFaultLengthNs()) return undefined;
+    if (!this.#context.isReview || !this.#room.followsPause || lengthNs >= this.#getFaultLengthNs()) return undefined;
     const trial = await this.#run(atNs, shortenPlan(this.#room.move(atNs), lengthNs, outages));
     if (haveEnded(readOutages(trial, this.#getPeriod(trial, this.#index)), lengthNs)) return trial;
     trial[Symbol.dispose]();

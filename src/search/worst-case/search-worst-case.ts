@@ -81,8 +81,8 @@ async function searchTimeline(
   let worst = written;
   for (const [index, { name }] of boundaries.entries()) {
     const search = new BoundarySearch(boundaries, index, worst, context);
-    // An audit either fails for that outage, or tries the failure again for a longer time.
-    if (context.isAudit && search.hasLastingOutage) break;
+    // A review tries such a failure again, for a longer time or without that outage.
+    if (context.isReview && search.hasLastingOutage) break;
     if (!search.isWatched) skipped.push({ name, reason: 'no check or outage measure covers the time after that' });
     else if (!search.canMove) skipped.push({ name, reason: 'a trigger sets the moment' });
     else {

@@ -1,5 +1,5 @@
 /**
- * An audit holds a failure for much longer than most labs need, to notice a late second outage. Once the written run has
+ * A review holds a failure for much longer than most labs need, to notice a late second outage. Once the written run has
  * shown when its outages end, the trials of other moments end soon after that time.
  */
 import { maxOf } from '../../base/collections/lists.ts';

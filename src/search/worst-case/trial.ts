@@ -22,8 +22,8 @@ export type TrialRunner = (plan: Plan, unchangedNs: number) => Promise<MomentTri
 
 export interface SearchContext {
   readonly run: TrialRunner;
-  /** The plan of an audit has no checks, and one step, which stands for a permanent failure. */
-  readonly isAudit: boolean;
+  /** The plan of a review has no checks, and one step, which stands for a permanent failure. */
+  readonly isReview: boolean;
 }
 
 export const SEVERITY: Readonly<Record<CheckOutcome, number>> = { pass: 0, inconclusive: 1, known: 2, fail: 1000 };

@@ -8,7 +8,7 @@ export interface AuditedLab {
   readonly traffic: TrafficEndpoints;
 }
 
-/** Lists the nodes that a failure stops, or whose access link it cuts. An audit expects their outage. */
+/** Lists the nodes that a failure stops, or whose access link it cuts. Their outage is expected. */
 export function listExcusedNodes(failure: LabFailure, { surveys, traffic }: AuditedLab): readonly string[] {
   const { element } = failure.parts[0]!;
   if (failure.parts.length > 1 || element.type === 'node') return listStoppedNodes(failure);

@@ -65,7 +65,7 @@ const REPEATED: Readonly<Partial<Record<FailureKind, { readonly fault: FailureKi
 };
 
 /** Returns an upper bound for the number of failures. */
-export function countFailures({ nodes, links }: Topology, { kinds, depth }: FailureSelection): number {
+function countFailures({ nodes, links }: Topology, { kinds, depth }: FailureSelection): number {
   const count = (kind: FailureKind): number =>
     kind === 'node-stop' ? nodes.length : links.length * (kind === 'one-way-loss' ? 2 : 1);
   const paired = depth === 1 ? 0 : sumBy(kinds.filter(isHardKind), count);

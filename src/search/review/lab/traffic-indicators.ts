@@ -86,14 +86,15 @@ function countPairs(endpoints: readonly TrafficEndpoint[]): number {
 }
 
 /** Returns enough flows to test all equal-cost paths and bond members. Many endpoints spread the traffic by themselves. */
-export function chooseFlowsPerPair({ endpoints }: TrafficEndpoints, survey: LabSurvey): number {
-  const { routes, lowerLayers } = survey;
-  const pathCount = maxOf([
-    ...[...routes.values()].flatMap((table) => [...table.values()].map((hops) => hops.length)),
-    ...[...lowerLayers.values()].flatMap(({ bonds }) => Object.values(bonds).map((members) => members.length)),
-  ]);
+export function chooseFlowsPerPair({ endpoints }: TrafficEndpoints, surveys: readonly LabSurvey[]): number {
+  const pathCount = maxOf(
+    surveys.flatMap(({ routes, lowerLayers }) => [
+      ...[...routes.values()].flatMap((table) => [...table.values()].map((hops) => hops.length)),
+      ...[...lowerLayers.values()].flatMap(({ bonds }) => Object.values(bonds).map((members) => members.length)),
+    ]),
+  );
   // A pair is down if any of its flows is, so more flows would multiply the normal loss of a link.
-  if (pathCount < 2 || endpoints.length === 0 || hasLossyLink(survey)) return 1;
+  if (pathCount < 2 || endpoints.length === 0 || surveys.some(hasLossyLink)) return 1;
   const receiverCount = countPairs(endpoints) / endpoints.length;
   return Math.ceil(Math.min(MAX_FLOWS_PER_SENDER, FLOWS_PER_PATH * pathCount) / receiverCount);
 }

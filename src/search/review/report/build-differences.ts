@@ -1,4 +1,5 @@
 import { formatCount } from '../../../base/text/format.ts';
+import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import { existsOn } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';
 import type { ScenarioDraft } from '../review-runner.ts';
@@ -14,7 +15,14 @@ import {
   type ValueDifference,
 } from '../sampling/judge.ts';
 import { STEADY_MS } from '../sampling/lab-experiment.ts';
-import { getKeyInPhase, getViolatedMs, STEADY_CASE, type CaseSample, type ReviewCase } from '../sampling/sample.ts';
+import {
+  getKeyInPhase,
+  getViolatedMs,
+  STEADY_CASE,
+  type CaseSample,
+  type RelativeSpan,
+  type ReviewCase,
+} from '../sampling/sample.ts';
 import { mapSides, type PerSide, type Side } from '../sides.ts';
 import {
   toReportedValue,
@@ -196,11 +204,16 @@ function buildTimeline(
   const byLabel = new Map(outages.map(({ of }) => [`${of.subject} is ${of.problem}`, of]));
   const rows = [...byLabel].slice(0, MAX_TIMELINE_ROWS).map(([label, { subject, problem }]) => ({
     label,
-    spans: mapSides(samples, ({ readings }) =>
-      [...readings.values()].flatMap(({ of, spans = [] }) =>
-        of.subject === subject && of.problem === problem ? spans : [],
-      ),
-    ),
+    spans: mapSides(samples, ({ readings, moment }) => {
+      // The search can move each side's repair to another time, and the drawing has only one.
+      const earlierMs = moment === undefined ? 0 : Math.round(holdMs - moment.forNs / NS_PER_MS);
+      return [...readings.values()].flatMap(({ of, value, spans = [] }) =>
+        (of.subject === subject && of.problem === problem ? spans : []).map(([fromMs, toMs], index): RelativeSpan => {
+          if (of.phase === 'recovery') return [fromMs + earlierMs, toMs + earlierMs];
+          return [fromMs, value === Infinity && index === spans.length - 1 ? toMs + earlierMs : toMs];
+        }),
+      );
+    }),
   }));
   if (rows.length === 0) return null;
   return failure === undefined

@@ -4,7 +4,7 @@ import { formatMs } from '../../../results/report/format-values.ts';
 import { getIndicatorKey } from '../lab/indicators.ts';
 import type { Review, ReviewSetup } from '../review.ts';
 import { getToleratedOutageMs, toBadness } from '../sampling/judge.ts';
-import { getValue, listReviewedValues, type CaseSample } from '../sampling/sample.ts';
+import { getSideKey, getValue, listReviewedValues, type CaseSample } from '../sampling/sample.ts';
 import { abbreviate } from './list-changes.ts';
 import { describeResolution, formatOutage } from './sentences.ts';
 
@@ -44,16 +44,13 @@ export function describeCoverage(
   const services = unique(followed.flatMap(({ type, subject }) => (type === 'traffic' ? [] : subject)));
   const scenarios = cases.flatMap(({ scenario }) => scenario?.label ?? []);
   const range = fewest === most ? most : `${fewest} to ${most}`;
-  const moments = most === 1 ? 'once' : `at ${range} moments with different seeds`;
-  const repetition = isAudit
-    ? ` with ${range} ${most === 1 ? 'seed' : 'seeds'}`
-    : `${rounds.length > 1 ? ', each' : ''} ${moments}`;
   const extended = cases.flatMap((each) =>
     each.timing ? `${each.reviewCase.id} (${formatOutage(each.timing.holdMs)})` : [],
   );
   const wasSearched = cases.some(({ reviewCase }) => reviewCase.samples.new.some(({ search }) => search !== undefined));
-  const endless = cases.filter(
-    ({ longFailure: long }) => long && long.failoverMs === undefined && long.problem === undefined,
+  const atWorst = wasSearched ? ', at the worst moment that the search found' : '';
+  const endless = cases.filter(({ longFailure, reviewCase: { sides } }) =>
+    sides.every((side) => longFailure?.permanentKeys.some((key) => key.startsWith(getSideKey(side, '')))),
   );
   const flows = [
     ...(flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${formatCount(rate, 'packet')} per second`]),
@@ -87,7 +84,7 @@ export function describeCoverage(
   );
   const sentences = [
     rounds.length > 0 &&
-      `Tried ${formatCount(rounds.length, 'failure')}${repetition}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
+      `Tried ${formatCount(rounds.length, 'failure')} with ${range} ${most === 1 ? 'seed' : 'seeds'}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
     extended.length > 0 && `These failures lasted longer, because their failover is slow: ${abbreviate(extended)}.`,
     endless.length > 0 &&
       `${isAudit ? 'The lab did not fail' : 'Neither lab failed'} over within ${formatOutage(endless[0]!.longFailure!.holdMs)} in ${abbreviate(endless.map(({ reviewCase }) => reviewCase.id))}, although other cables lead around the failure. If a timer is even slower, raise --hold.`,
@@ -104,8 +101,8 @@ export function describeCoverage(
       `Neither lab recovered from ${abbreviate(stuck)} within ${formatOutage(timing.recoveryMs)}. To compare longer times, use --recovery.`,
     !isAudit && describeOmitted(setup),
     isAudit
-      ? `An outage is the time for which any flow from one node to another is down${wasSearched ? ', at the worst moment that the search found' : ''}.`
-      : `Each time is the longest one observed. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatMs(getToleratedOutageMs(1000 / rate))} of lost traffic,`} are ignored.`,
+      ? `An outage is the time for which any flow from one node to another is down${atWorst}.`
+      : `Each time is the longest one observed${atWorst}. Changes of up to ${formatPercent(settings.tolerance)}${flowCount === 0 ? '' : `, or of ${formatMs(getToleratedOutageMs(1000 / rate))} of lost traffic,`} are ignored.`,
   ];
   return sentences.filter((sentence) => sentence !== false);
 }

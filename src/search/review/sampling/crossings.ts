@@ -1,10 +1,10 @@
 import { minOf } from '../../../base/collections/lists.ts';
 import { existsOn, type LabFailure } from '../lab/failures.ts';
 import { listSides, type PerSide, type Side } from '../sides.ts';
-import { getToleratedOutageMs, MAX_ROUNDS } from './judge.ts';
+import { getToleratedOutageMs } from './judge.ts';
 import type { LabExperiment } from './lab-experiment.ts';
 import type { CaseSample, ReviewCase } from './sample.ts';
-import type { ScheduledCase } from './scheduled-case.ts';
+import { MAX_ROUNDS, type ScheduledCase } from './scheduled-case.ts';
 
 /**
  * With equal-cost paths, a hash can lead all flows past a link, and a sample then says nothing about its failure.

@@ -1,12 +1,10 @@
-import { maxOf, minOf, sumBy, unique } from '../../../base/collections/lists.ts';
+import { maxOf, minOf, unique } from '../../../base/collections/lists.ts';
 import { classifyDifference, type DifferenceClass } from '../../../results/history/statistics/difference.ts';
-import { computeExceedancePValue } from '../../../results/history/statistics/exceedance.ts';
 import {
   getEstimatedValue,
   getValue,
   listReviewedValues,
   type CaseSample,
-  type ReviewCase,
   type ReviewedValue,
   type SampleContent,
 } from './sample.ts';
@@ -16,17 +14,11 @@ export interface JudgeSettings {
   readonly minSamples: number;
   /** The share by which two worst cases may differ. */
   readonly tolerance: number;
-  /** The p-value at which a difference is confirmed. */
-  readonly maxPValue: number;
   readonly predicted?: ConfirmedByPrediction | undefined;
 }
 
-/** The differences of a case that the prediction test has confirmed. */
-export interface ConfirmedByPrediction {
-  /** `hasRisen`, by the key of the value. */
-  readonly risesByKey: ReadonlyMap<string, boolean>;
-  readonly pValue: number;
-}
+/** The differences of a case that the prediction test has confirmed, by the key of the value. */
+export type ConfirmedByPrediction = ReadonlyMap<string, { readonly hasRisen: boolean; readonly pValue: number }>;
 
 /** A value whose worst cases differ by more than the tolerance. */
 export interface ValueDifference {
@@ -37,8 +29,13 @@ export interface ValueDifference {
   readonly new: number;
   /** True if the new side is higher, on the scale of `toBadness`. */
   readonly hasRisen: boolean;
-  /** The range between the two sides on that scale, if every sample has a value and the sides do not overlap. */
-  readonly gap?: readonly [low: number, high: number];
+  /** The worst case of the lower side, on that scale. */
+  readonly lowWorst: number;
+  /** The values of the higher side that exceed it, in the rounds in which both sides have a value. */
+  readonly exceeding: readonly number[];
+  /** True if that is so in every round. */
+  readonly isSeparated: boolean;
+  /** It is 1 unless a prediction has confirmed the difference. */
   readonly pValue: number;
   readonly isConfirmed: boolean;
   /** Set if only the estimates differ. */
@@ -58,41 +55,10 @@ export type OldValues = (of: ReviewedValue) => readonly (number | null)[] | unde
 
 type SideValues = Readonly<Record<'old' | 'new', readonly (number | null)[]>>;
 
-/** The significance level for a whole review is 5 %. The prediction test uses 1/32, and the exceedance test the rest. */
-const FAMILY_ERROR_RATE = 0.05 - 1 / 32;
-/** A value is tested in both directions, and `planRounds` gives it up to five sample sizes that can confirm it. */
-const TESTS_PER_VALUE = 2 * 5;
-/** Even a small lab gets a strict threshold. */
-const MAX_P_VALUE = 0.001;
 /** One lost packet more or less is no difference. */
 const RESOLUTIONS_PER_DIFFERENCE = 2.5;
 /** All nodes share one simulated processor, so shorter times say little about real routers. */
 const MIN_TOLERATED_OUTAGE_MS = 100;
-
-/**
- * Returns the Bonferroni threshold for all cases of a review. A value counts if its samples vary by more than the
- * tolerance, whichever side they are from. Counting only the values in which the sides differ would select by the result.
- */
-export function getMaxPValue(cases: readonly ReviewCase[], tolerance: number): number {
-  const valueCount = sumBy(cases, ({ samples }) => {
-    const all = [...samples.old, ...samples.new];
-    return listReviewedValues(all).filter((of) => {
-      const values = listKnown(
-        all.map((sample) => getEstimatedValue(sample, of)),
-        of,
-      );
-      return samples.old.length === 0 || classifyRise(minOf(values), maxOf(values), of, tolerance) === 'higher';
-    }).length;
-  });
-  return Math.min(MAX_P_VALUE, FAMILY_ERROR_RATE / (TESTS_PER_VALUE * valueCount));
-}
-
-/** Returns the number of samples per side with which a complete separation is confirmed. */
-function countNeededSamples(maxPValue: number): number {
-  let count = 1;
-  while (computeExceedancePValue(count, count, count) > maxPValue) count += 1;
-  return count;
-}
 
 /**
  * Applies the shared rule for a difference. The tolerance of an outage has a floor that covers its resolution. chaos
@@ -185,24 +151,25 @@ function findSampleGaps(samples: Readonly<Record<'old' | 'new', readonly CaseSam
 function compareWorstCases(
   of: ReviewedValue,
   values: SideValues,
-  { tolerance, maxPValue, predicted }: JudgeSettings,
+  { tolerance, predicted }: JudgeSettings,
 ): ValueDifference | undefined {
   const [oldValues, newValues] = [listKnown(values.old, of), listKnown(values.new, of)];
   if (oldValues.length === 0 || newValues.length === 0) return undefined;
   const [oldWorst, newWorst] = [maxOf(oldValues), maxOf(newValues)];
   const hasRisen = newWorst > oldWorst;
-  const [high, low] = hasRisen ? [newValues, oldValues] : [oldValues, newValues];
+  const [high, low] = hasRisen ? [values.new, values.old] : [values.old, values.new];
   const lowWorst = Math.min(oldWorst, newWorst);
   const highWorst = Math.max(oldWorst, newWorst);
   const rise = classifyRise(lowWorst, highWorst, of, tolerance);
   if (rise === 'same' || (of.better === 'role' && !hasRisen)) return undefined;
   // The worst cases of equal labs are often a sample or two apart. So little counts only if every round shows it.
-  if (highWorst <= getToleratedLimit(lowWorst, of, tolerance) && minOf(high) <= lowWorst) return undefined;
+  if (highWorst <= getToleratedLimit(lowWorst, of, tolerance) && minOf(listKnown(high, of)) <= lowWorst)
+    return undefined;
   const isUnresolved = rise === 'unresolved';
-  const exceeding = high.filter((value) => value > lowWorst + (isUnresolved ? 0 : of.resolution)).length;
-  const pValue = computeExceedancePValue(exceeding, high.length, low.length);
-  const isPredicted = predicted?.risesByKey.get(of.key) === hasRisen;
-  const isSeparated = exceeding === high.length && !values.old.includes(null) && !values.new.includes(null);
+  const paired = high.filter((_, round) => low[round] !== null);
+  const exceeding = listKnown(paired, of).filter((value) => value > lowWorst + (isUnresolved ? 0 : of.resolution));
+  const prediction = predicted?.get(of.key);
+  const isPredicted = prediction?.hasRisen === hasRisen;
   const hasDirection = of.better === 'lower' || of.better === 'higher';
   return {
     of,
@@ -211,33 +178,12 @@ function compareWorstCases(
     new: toBadness(newWorst, of),
     hasRisen,
     ...(isUnresolved && { isUnresolved }),
-    ...(isSeparated && !isUnresolved && { gap: [lowWorst, minOf(high)] }),
-    pValue: isPredicted ? predicted.pValue : pValue,
-    isConfirmed: !isUnresolved && (isPredicted || pValue <= maxPValue),
+    lowWorst,
+    exceeding,
+    isSeparated: exceeding.length === high.length,
+    pValue: isPredicted ? prediction.pValue : 1,
+    isConfirmed: isPredicted && !isUnresolved,
   };
-}
-
-/** The most rounds that a review spends on one case, unless more are required by `minSamples`. */
-export const MAX_ROUNDS = 24;
-/** Most differences that are due to chance are gone after this many rounds. */
-export const FIRST_FOLLOW_UP = 3;
-const EXTRA_ROUNDS = 5;
-
-/** Returns the number of rounds that a case should have next. The current number means that the case is finished. */
-export function planRounds(
-  { differences, gaps }: CaseJudgement,
-  rounds: number,
-  { minSamples, maxPValue }: Pick<JudgeSettings, 'minSamples' | 'maxPValue'>,
-): number {
-  // An improvement that is not confirmed cannot change the outcome.
-  const suspects = differences.filter(({ change }) => change !== 'better');
-  if (suspects.some(({ isConfirmed }) => isConfirmed)) return rounds;
-  const needed = countNeededSamples(maxPValue);
-  // More rounds can show that an unresolved difference is due to chance, but they cannot resolve it.
-  const isOpen = suspects.some(({ isUnresolved, pValue }) => isUnresolved !== true || pValue > maxPValue);
-  const limit = Math.max(gaps.length > 0 ? 2 * minSamples : 0, isOpen ? MAX_ROUNDS : 0);
-  const next = [FIRST_FOLLOW_UP, needed].find((target) => rounds < target) ?? rounds + EXTRA_ROUNDS;
-  return Math.max(rounds, Math.min(next, limit));
 }
 
 export const CHANGE_ORDER: readonly ValueDifference['change'][] = ['worse', 'changed', 'better'];

@@ -7,11 +7,11 @@ import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import { FLOW_SPREAD_KEY } from '../../../plugins/probe/flows/flows.ts';
 import { isRepeated, listStoppedNodes, toStepFaults, type LabFailure } from '../lab/failures.ts';
 import { FlowPaths, type FlowExposure } from '../lab/flow-paths.ts';
-import { collectWatches, formatCondition, getIndicatorKey, isJudged, type Indicator } from '../lab/indicators.ts';
+import { collectWatches, formatCondition, getIndicatorKey, type Indicator } from '../lab/indicators.ts';
 import { replayInventory, STATE_OBSERVER, SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
-import type { ReviewTiming } from '../lab/timing.ts';
 import type { ReviewRun, ScenarioDraft, YamlSection } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
+import type { FailureTrial } from './failure-trial.ts';
 import { describeLostPaths } from './lost-paths.ts';
 import { readOutage, toOutageValue } from './read-outage.ts';
 import { createUnreadySample, readChecks, readUnusableRun } from './read-run.ts';
@@ -43,14 +43,6 @@ const ARP_RESOLUTION_MS = 450;
 const STATE_SIGNAL = /^(?:tree\.state\[|cluster\..*leader$|database\.(?:primary|in-sync)$)/u;
 
 export const NOT_RESTORED = createEvent('the lab', 'left with other routes or roles', 'recovery');
-
-/** How one failure is tried. */
-export interface FailureTrial {
-  readonly failure: LabFailure;
-  readonly timing: ReviewTiming;
-  /** Set in an audit, which searches the worst moment for the traffic of all other nodes. */
-  readonly excusedNodes?: readonly string[] | undefined;
-}
 
 /** Writes the scenarios for one side of a review, and reads their runs. */
 export class LabExperiment {
@@ -104,8 +96,6 @@ export class LabExperiment {
       for: moment === undefined ? toDuration(timing.holdMs) : toExactDuration(moment.forNs),
       ...toStepFaults(failure, this.#side, this.#topology),
     });
-    const excusedNodes = moment === undefined ? trial?.excusedNodes : undefined;
-    const judged = this.#indicators.filter((each) => excusedNodes !== undefined && isJudged(each, excusedNodes));
     return {
       name: 'sample',
       sharedUntilMs: FAILURE_START_MS,
@@ -118,7 +108,7 @@ export class LabExperiment {
       timeline: trial === undefined ? [] : [toStep(trial)],
       recovery: toDuration((trial?.timing.recoveryMs ?? STEADY_MS) + TAIL_MS),
       settled: [],
-      ...(trial && draftSearch(trial.failure, judged, listWindows(trial))),
+      ...(trial && moment === undefined && draftSearch(trial, this.#side, this.#indicators, listWindows(trial))),
       expect: this.#draftChecks(limits, trial),
       sweep: { seeds: seed },
     };
@@ -176,12 +166,10 @@ export class LabExperiment {
     const leftovers = detail === undefined ? [] : [{ of: NOT_RESTORED, value: 1, detail }];
     return {
       readings: toReadings([...outages, ...leftovers, ...readChecks(report)]),
-      ...(trial.excusedNodes === undefined
-        ? { estimates: toReadings(this.#estimateOutages(trial, outages)) }
-        : {
-            ...readSearch(run),
-            lostPaths: describeLostPaths(run.events, startMs * NS_PER_MS, recoveredMs * NS_PER_MS),
-          }),
+      ...readSearch(run),
+      ...(trial.isAudit
+        ? { lostPaths: describeLostPaths(run.events, startMs * NS_PER_MS, recoveredMs * NS_PER_MS) }
+        : { estimates: toReadings(this.#estimateOutages(trial, outages)) }),
     };
   }
 
@@ -263,8 +251,8 @@ function listWindows(trial: FailureTrial | undefined): Readonly<Record<ReviewedV
 }
 
 /** An audit must not add up the normal loss of a lossy path, or the repetitions of a failure. */
-function readsLongest({ failure, excusedNodes }: FailureTrial, { backgroundRatio }: Indicator): boolean {
-  return isRepeated(failure) || (excusedNodes !== undefined && backgroundRatio !== undefined);
+function readsLongest({ failure, isAudit }: FailureTrial, { backgroundRatio }: Indicator): boolean {
+  return isRepeated(failure) || (isAudit && backgroundRatio !== undefined);
 }
 
 /** A lossy path can drop all of the few large packets of the quiet time, because each one has several fragments. */

@@ -1,4 +1,5 @@
-import { getToleratedLimit, MAX_ROUNDS, type ConfirmedByPrediction, type ValueDifference } from './judge.ts';
+import { minOf } from '../../../base/collections/lists.ts';
+import { getToleratedLimit, type ConfirmedByPrediction, type ValueDifference } from './judge.ts';
 
 /** The case that `testPredictions` examines. */
 export interface PredictedCase {
@@ -6,82 +7,113 @@ export interface PredictedCase {
   readonly listDifferences: () => readonly ValueDifference[];
   /** Returns false if it could not add a sample. */
   readonly takeRound: () => Promise<boolean>;
+  readonly onConfirmed: (confirmed: ConfirmedByPrediction) => void;
   /** Set if the routes explain the first round's differences. Returns true if a later round has the same routes. */
   readonly checkRoutes?: ((round: number) => Promise<boolean>) | undefined;
+  /** Whether to also follow the regressions that only some rounds show. */
+  readonly isPatient: boolean;
   readonly tolerance: number;
   /** The number of wrong predictions in all earlier cases of the review. */
   readonly earlierMissCount: Promise<number>;
 }
 
-export interface PredictionResult {
-  readonly confirmed: ConfirmedByPrediction | undefined;
-  readonly missCount: number;
-}
+/** A round supports a prediction, refutes it, or does neither. */
+type RoundResult = 'hit' | 'miss' | 'neither';
 
-type SeparatedDifference = ValueDifference & Required<Pick<ValueDifference, 'gap'>>;
-
-/** If both sides exceed a threshold with the probability q, only a given one does so with q(1 - q), which is at most 1/4. */
-const CHANCE_PER_ROUND = 1 / 4;
 const MIN_PREDICTED_ROUNDS = 3;
 
 /**
- * Returns the number of rounds for which a prediction must be right. One prediction gets 3 rounds, the next two get 4,
- * the next four get 5, and so on, so their chances add up to 1/32. A confirmed prediction passes its share on to the next
- * one, as in the fallback procedure for multiple tests.
+ * If both sides exceed a threshold with the probability q, only a given one does so with q(1 - q), which is at most 1/4.
+ * If rounds in which neither does are skipped, that chance is at most 1/2. The second way gets half of the significance
+ * level of the first.
  */
-function countPredictedRounds(missCount: number): number {
-  return MIN_PREDICTED_ROUNDS + Math.floor(Math.log2(missCount + 1));
+function computePValue(hitCount: number, roundCount: number): number {
+  return hitCount === roundCount ? 4 ** -hitCount : 2 * 2 ** -hitCount;
 }
 
 /**
- * Confirms a difference that every round shows. It puts a threshold between the samples of the two sides, and predicts
- * that further rounds will stay on their sides of it. Only those rounds count as evidence, so the test needs no
- * correction for the number of values from which the difference was chosen. If the routes explain the difference, it
- * first predicts the routes, which is cheaper.
+ * One prediction gets the level 1/64, the next two get 1/256, the next four get 1/1024, and so on. With both ways of
+ * `computePValue`, these add up to 4.7 %. A confirmed prediction passes its share on to the next one, as in the fallback
+ * procedure for multiple tests.
  */
-export async function testPredictions(subject: PredictedCase): Promise<PredictionResult> {
-  const { listDifferences, takeRound, checkRoutes, tolerance, earlierMissCount } = subject;
-  const listSeparated = (): readonly SeparatedDifference[] =>
-    listDifferences().filter((each): each is SeparatedDifference => each.gap !== undefined);
-  let missCount = 0;
-  /** Returns the p-value, or undefined if the prediction is wrong. */
-  const predict = async (isRightIn: (count: number) => Promise<boolean>): Promise<number | undefined> => {
-    for (let count = 1; await isRightIn(count); count += 1) {
-      if (count < MIN_PREDICTED_ROUNDS || count < countPredictedRounds(missCount + (await earlierMissCount))) continue;
-      return CHANCE_PER_ROUND ** count;
-    }
-    missCount += 1;
-    return undefined;
-  };
-  const confirm = (effects: readonly SeparatedDifference[], pValue: number): PredictionResult => ({
-    confirmed: { risesByKey: new Map(effects.map(({ of, hasRisen }) => [of.key, hasRisen])), pValue },
-    missCount,
-  });
-  const routesPValue = checkRoutes && (await predict(checkRoutes));
-  if (routesPValue !== undefined) return confirm(listSeparated(), routesPValue);
-  const rounds = { count: 0, canContinue: true };
-  while (rounds.canContinue && rounds.count < MAX_ROUNDS / 2) {
-    const [lead] = listSeparated().toSorted((a, b) => compareLeads(a, b, tolerance));
-    if (lead === undefined) break;
-    const threshold = Math.min((lead.gap[0] + lead.gap[1]) / 2, Number.MAX_VALUE);
-    const isRight = ({ of, hasRisen, gap: [low, high] }: SeparatedDifference): boolean =>
-      of.key === lead.of.key && hasRisen === lead.hasRisen && low <= threshold && threshold < high;
-    const pValue = await predict(async () => {
-      rounds.canContinue = await takeRound();
-      rounds.count += 1;
-      return rounds.canContinue && listSeparated().some(isRight);
-    });
-    if (pValue === undefined) continue;
-    // The sides differ in this case. Its other differences are reported too if every round has shown them.
-    const effects = listSeparated().filter(({ change }) => lead.change !== 'better' || change === 'better');
-    return confirm(effects, pValue);
-  }
-  return { confirmed: undefined, missCount };
+function getSignificanceLevel(missCount: number): number {
+  return 4 ** -(MIN_PREDICTED_ROUNDS + Math.floor(Math.log2(missCount + 1)));
 }
 
-/** Sorts improvements last, and otherwise the widest gap first, in multiples of the tolerated change. */
-function compareLeads(a: SeparatedDifference, b: SeparatedDifference, tolerance: number): number {
-  const getWidth = ({ of, gap: [low, high] }: SeparatedDifference): number =>
-    Math.min((high - low) / (getToleratedLimit(low, of, tolerance) - low), Number.MAX_VALUE);
-  return Number(a.change === 'better') - Number(b.change === 'better') || getWidth(b) - getWidth(a);
+/**
+ * Rules out that the seed explains a difference, as it can through an election or a random fault. It puts a threshold
+ * between the worst cases of the two sides, and predicts that only the same side will exceed it again. Only further rounds
+ * count as evidence, so the test needs no correction for the number of values from which the difference was chosen. If the
+ * routes explain the difference, it first predicts the routes, which is cheaper.
+ * @returns the number of wrong predictions
+ */
+export async function testPredictions(subject: PredictedCase): Promise<number> {
+  const { listDifferences, takeRound, onConfirmed, checkRoutes, isPatient, tolerance, earlierMissCount } = subject;
+  let missCount = 0;
+  /** Confirms the lead together with the differences that at least as many rounds have shown. */
+  const predict = async (lead: ValueDifference, tryRound: (round: number) => Promise<RoundResult>): Promise<void> => {
+    for (let roundCount = 1, hitCount = 0; ; roundCount += 1) {
+      const result = await tryRound(roundCount);
+      if (result === 'miss') break;
+      hitCount += Number(result === 'hit');
+      const pValue = computePValue(hitCount, roundCount);
+      if (pValue > getSignificanceLevel(0) || pValue > getSignificanceLevel(missCount + (await earlierMissCount)))
+        continue;
+      const all = listDifferences().filter(({ change }) => lead.change !== 'better' || change === 'better');
+      const shownCount = findAgain(all, lead)!.exceeding.length;
+      const effects = all.filter(({ exceeding }) => exceeding.length >= shownCount);
+      return onConfirmed(new Map(effects.map(({ of, hasRisen }) => [of.key, { hasRisen, pValue }])));
+    }
+    missCount += 1;
+  };
+  const listOpen = (): readonly ValueDifference[] => {
+    const all = listDifferences();
+    if (all.some(({ change, isConfirmed }) => isConfirmed && change !== 'better')) return [];
+    return all.filter(({ change, isSeparated, isUnresolved }) =>
+      change === 'better' ? !isPatient && isSeparated && !isUnresolved : isPatient || isSeparated,
+    );
+  };
+  const chooseLead = (): ValueDifference | undefined =>
+    listOpen()
+      .filter(({ pValue, exceeding }) => pValue === 1 && exceeding.length > 0)
+      .sort((a, b) => compareLeads(a, b, tolerance))[0];
+  const first = chooseLead();
+  if (first && checkRoutes) await predict(first, async (round) => ((await checkRoutes(round)) ? 'hit' : 'miss'));
+  const rounds = { canContinue: true };
+  while (rounds.canContinue) {
+    const lead = chooseLead();
+    if (lead === undefined) {
+      // More rounds can replace an estimate with a measurement, or give the other side a value.
+      if (!isPatient || listOpen().every(({ isUnresolved }) => isUnresolved)) break;
+      rounds.canContinue = await takeRound();
+      continue;
+    }
+    const threshold = Math.min((lead.lowWorst + minOf(lead.exceeding)) / 2, Number.MAX_VALUE);
+    let aboveCount = lead.exceeding.length;
+    await predict(lead, async () => {
+      rounds.canContinue = await takeRound();
+      const now = findAgain(listDifferences(), lead);
+      if (!rounds.canContinue || now === undefined || now.lowWorst > threshold) return 'miss';
+      const earlierCount = aboveCount;
+      aboveCount = now.exceeding.filter((value) => value > threshold).length;
+      if (aboveCount > earlierCount) return 'hit';
+      return isPatient ? 'neither' : 'miss';
+    });
+  }
+  return missCount;
+}
+
+function findAgain(differences: readonly ValueDifference[], lead: ValueDifference): ValueDifference | undefined {
+  return differences.find(({ of, hasRisen }) => of.key === lead.of.key && hasRisen === lead.hasRisen);
+}
+
+/** Sorts improvements last, and otherwise by the number of rounds and then by the gap, in multiples of the tolerated change. */
+function compareLeads(a: ValueDifference, b: ValueDifference, tolerance: number): number {
+  const getWidth = ({ of, lowWorst, exceeding }: ValueDifference): number =>
+    Math.min((minOf(exceeding) - lowWorst) / (getToleratedLimit(lowWorst, of, tolerance) - lowWorst), Number.MAX_VALUE);
+  return (
+    Number(a.change === 'better') - Number(b.change === 'better') ||
+    b.exceeding.length - a.exceeding.length ||
+    getWidth(b) - getWidth(a)
+  );
 }

@@ -31,8 +31,8 @@ export class RouteEvidence {
     const listAvoiding = (side: Side): ReadonlySet<string> =>
       new Set(this.#experiments[side]!.listExposedFlows(failure, 'not-seen').map(getIndicatorKey));
     const [before, after] = [listAvoiding('old'), listAvoiding('new')];
-    return differences.every(({ of: { phase, indicator }, hasRisen, gap }) => {
-      if (phase !== 'failure' || indicator === undefined || gap?.[0] !== 0) return false;
+    return differences.every(({ of: { phase, indicator }, hasRisen, isSeparated, lowWorst }) => {
+      if (phase !== 'failure' || indicator === undefined || !isSeparated || lowWorst !== 0) return false;
       const key = getIndicatorKey(indicator);
       return before.has(key) === hasRisen && after.has(key) !== hasRisen;
     });

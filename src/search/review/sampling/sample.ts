@@ -131,6 +131,11 @@ export function getKeyInPhase({ key, indicator }: ReviewedValue, phase: Reviewed
   return indicator === undefined ? key : getOutageKey(indicator, phase);
 }
 
+/** Identifies a value of one side. */
+export function getSideKey(side: Side, valueKey: string): string {
+  return `${side} ${valueKey}`;
+}
+
 export function toReadings(readings: readonly ValueReading[]): CaseSample['readings'] {
   return new Map(readings.map((reading) => [reading.of.key, reading]));
 }

@@ -6,8 +6,8 @@ import type { CaseSample, ReviewCase, SampleOrigin } from './sample.ts';
 const SEEDS_PER_REVIEW = 1000;
 
 /**
- * Collects the samples of a review, with one run or one search for each. Each round has the next seed, which also gives it
- * another moment among the lab's timers. All cases of a round share the seed, so their runs are equal until the failure starts.
+ * Collects the samples of a review, with one run or one search for each. Each round has the next seed. All cases of a
+ * round share the seed, so their runs are equal until the failure starts.
  */
 export class Sampler {
   /** The number of samples so far, on all sides. */

@@ -7,9 +7,17 @@ import { isJudged } from '../lab/indicators.ts';
 import type { LabMatch } from '../lab/match-labs.ts';
 import type { ReviewRunner } from '../review-runner.ts';
 import type { PerSide, Side } from '../sides.ts';
+import type { FailureTrial } from './failure-trial.ts';
 import { describeUnknownValue, getToleratedLimit } from './judge.ts';
-import type { FailureTrial, LabExperiment } from './lab-experiment.ts';
-import { getValue, type CaseSample, type ReviewCase, type ReviewedValue, type ValueReading } from './sample.ts';
+import type { LabExperiment } from './lab-experiment.ts';
+import {
+  getSideKey,
+  getValue,
+  type CaseSample,
+  type ReviewCase,
+  type ReviewedValue,
+  type ValueReading,
+} from './sample.ts';
 
 /** This covers the MAC aging time of a bridge, which is 300 s by default. */
 const MIN_LONG_HOLD_MS = 330_000;
@@ -27,7 +35,7 @@ export interface LongFailureResult {
   readonly holdMs: number;
   /** When the last of the outages ended by itself. It is undefined if the failure needs no longer hold. */
   readonly failoverMs?: number | undefined;
-  /** The outages that have not ended in a long failure, as 'SIDE KEY'. */
+  /** The outages that have not ended in a long failure, as `getSideKey` names them. */
   readonly permanentKeys: readonly string[];
   /** The reason why the long failure does not show whether the outages end. */
   readonly problem?: string;
@@ -45,14 +53,16 @@ export async function tryLongFailure(
   earlier: LongFailureResult | undefined,
 ): Promise<LongFailureResult | undefined> {
   const known = earlier?.permanentKeys ?? [];
-  const isAudit = reviewCase.sides.length === 1;
+  const { isAudit } = trial;
   // One permanent outage decides an audit, so the others need no longer hold.
   if (earlier?.problem !== undefined || (isAudit && known.length > 0)) return undefined;
   const holdMs = Math.max(MIN_LONG_HOLD_MS, LONG_HOLD_FACTOR * trial.timing.holdMs);
-  const long = { failure: trial.failure, timing: { ...trial.timing, holdMs } };
+  const long = { ...trial, timing: { ...trial.timing, holdMs } };
   const pending = reviewCase.sides.flatMap((side) => {
     const listOpen = (sample: CaseSample): readonly ReviewedValue[] =>
-      listOpenOutages(sample, side, setup, trial, reviewCase).filter(({ key }) => !known.includes(`${side} ${key}`));
+      listOpenOutages(sample, side, setup, trial, reviewCase).filter(
+        ({ key }) => !known.includes(getSideKey(side, key)),
+      );
     const sample = reviewCase.samples[side].find((each) => listOpen(each).length > 0);
     if (sample === undefined) return [];
     const { round, seed, moment } = sample;
@@ -69,7 +79,7 @@ export async function tryLongFailure(
     const { of, result } = unknown;
     return { holdMs, permanentKeys: known, problem: result.problem ?? describeUnknownValue(of, result, '') };
   }
-  const permanentKeys = outages.flatMap(({ side, of, value }) => (value === Infinity ? `${side} ${of.key}` : []));
+  const permanentKeys = outages.flatMap(({ side, of, value }) => (value === Infinity ? getSideKey(side, of.key) : []));
   const endsMs = outages.flatMap(({ of, result, value }) =>
     value === Infinity ? [] : findEndMs(result.readings.get(of.key), trial.timing.holdMs),
   );
@@ -91,7 +101,7 @@ function listOpenOutages(
   { readings }: CaseSample,
   side: Side,
   { topologies, match, tolerance }: LongFailureSetup,
-  { failure, timing, excusedNodes = [] }: FailureTrial,
+  { failure, timing, excusedNodes }: FailureTrial,
   { sides, samples }: ReviewCase,
 ): readonly ReviewedValue[] {
   const permanent = [...readings.values()].flatMap(({ of, value }) =>
@@ -111,10 +121,9 @@ function listOpenOutages(
   const isSlow = (ms: number, of: ReviewedValue): boolean =>
     ms === Infinity || getToleratedLimit(ms, of, tolerance) >= timing.holdMs;
   const isSlowOnAllSides = (of: ReviewedValue): boolean =>
-    sides.every((each) =>
-      samples[each].some((sample) => isSlow(getValue(sample, of) ?? 0, of)),
-    );
+    sides.every((each) => samples[each].some((sample) => isSlow(getValue(sample, of) ?? 0, of)));
   return permanent.filter(
-    (of) => of.indicator && isJudged(of.indicator, excusedNodes) && canRecover(of.indicator.nodes) && isSlowOnAllSides(of),
+    (of) =>
+      of.indicator && isJudged(of.indicator, excusedNodes) && canRecover(of.indicator.nodes) && isSlowOnAllSides(of),
   );
 }

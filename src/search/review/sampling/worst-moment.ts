@@ -3,9 +3,12 @@ import { maxOf } from '../../../base/collections/lists.ts';
 import { summarizeCurve } from '../../../results/check/worst-case.ts';
 import { NS_PER_MS, NS_PER_S } from '../../../input/scenario/units.ts';
 import { isHardKind, isRepeated, type LabFailure } from '../lab/failures.ts';
-import { formatCondition, type Indicator } from '../lab/indicators.ts';
+import { formatCondition, isJudged, type Indicator } from '../lab/indicators.ts';
 import type { ReviewRun, ScenarioDraft } from '../review-runner.ts';
-import type { MomentFinding, SampleContent } from './sample.ts';
+import type { Side } from '../sides.ts';
+import type { FailureTrial } from './failure-trial.ts';
+import { getToleratedOutageMs } from './judge.ts';
+import { getOutageKey, getSideKey, type MomentFinding, type ReviewCase, type SampleContent } from './sample.ts';
 
 export const FAILURE_STEP = 'failure';
 
@@ -13,8 +16,8 @@ export const FAILURE_STEP = 'failure';
 type Phase = 'failure' | 'recovery';
 
 /**
- * Lists the phases whose moment is searched. Chance decides the result of a repeated failure, and pairs do not decide an
- * audit. A link has two one-way losses, so their repair is left to the search of its silent failure.
+ * Lists the phases whose moment is searched. Chance decides the result of a repeated failure, and pairs are too
+ * many. A link has two one-way losses, so their repair is left to the search of its silent failure.
  */
 export function listSearchedPhases(failure: LabFailure): readonly Phase[] {
   if (failure.parts.length > 1 || isRepeated(failure)) return [];
@@ -26,18 +29,46 @@ export function listSearchedPhases(failure: LabFailure): readonly Phase[] {
  * @param windows the time window of each phase, in the scenario language
  */
 export function draftSearch(
-  failure: LabFailure,
-  judged: readonly Indicator[],
+  trial: FailureTrial,
+  side: Side,
+  indicators: readonly Indicator[],
   windows: Readonly<Record<Phase, string>>,
 ): Pick<ScenarioDraft, 'searchesWorstCase'> & { readonly measure?: object } {
-  const phases = listSearchedPhases(failure);
-  // The slow flows of large packets would make the measure coarse.
-  const measured = judged.filter(({ packetBytes }) => packetBytes === undefined);
-  if (phases.length === 0 || measured.length === 0) return {};
-  const form = measured.some(({ backgroundRatio }) => backgroundRatio !== undefined) ? 'longest' : 'time';
-  const condition = `not (${measured.map(formatCondition).join(' and ')})`;
-  const measures = phases.map((phase) => [phase, { [form]: condition, during: windows[phase], better: 'lower' }]);
-  return { searchesWorstCase: true, measure: Object.fromEntries(measures) as object };
+  const measures = listSearchedPhases(trial.failure).flatMap((phase) => {
+    const measured = indicators.filter(
+      (each) => isMeasured(each, trial) && !trial.unsearchedKeys.includes(getSideKey(side, getOutageKey(each, phase))),
+    );
+    const form = measured.some(({ backgroundRatio }) => backgroundRatio !== undefined) ? 'longest' : 'time';
+    const condition = `not (${measured.map(formatCondition).join(' and ')})`;
+    return measured.length === 0
+      ? []
+      : [[phase, { [form]: condition, during: windows[phase], better: 'lower' }] as const];
+  });
+  return measures.length === 0 ? {} : { searchesWorstCase: true, measure: Object.fromEntries(measures) };
+}
+
+/** The slow flows of large packets would make the measure coarse. */
+function isMeasured(indicator: Indicator, { excusedNodes }: FailureTrial): boolean {
+  return isJudged(indicator, excusedNodes) && indicator.packetBytes === undefined;
+}
+
+/**
+ * A permanent outage hides the others from the search. That is enough for an audit, which then fails, but a comparison
+ * needs their worst moments too. Lists the permanent outages that it must also leave out for that.
+ */
+export function listHidingKeys(trial: FailureTrial, { sides, samples }: ReviewCase): readonly string[] {
+  if (trial.isAudit || listSearchedPhases(trial.failure).length === 0) return [];
+  return sides.flatMap((side) =>
+    samples[side].flatMap(({ readings }) => {
+      const outages = [...readings.values()].flatMap(({ of: { key, phase, indicator, resolution }, value }) => {
+        const isLong = phase === 'failure' && (value ?? 0) > getToleratedOutageMs(resolution);
+        return isLong && indicator && isMeasured(indicator, trial) ? { key: getSideKey(side, key), value } : [];
+      });
+      const searched = outages.filter(({ key }) => !trial.unsearchedKeys.includes(key));
+      const permanent = searched.filter(({ value }) => value === Infinity);
+      return permanent.length < searched.length ? permanent.map(({ key }) => key) : [];
+    }),
+  );
 }
 
 /** Returns nothing for a run without a search. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
+import { FLOW_SPREAD_KEY } from '../../../../src/plugins/probe/flows/flows.ts';
 import { buildReviewReport } from '../../../../src/search/review/report/build-review-report.ts';
 import { describeReview, renderReviewComment } from '../../../../src/search/review/report/review-document.ts';
 import { equalCostLab, LINKS, parseMs, routedLab, runModeledReview } from './modeled-review.ts';
@@ -71,6 +72,29 @@ describe('a review of two labs @slow', () => {
     assert.equal(report.outcome, 'inconclusive');
     assert.match(report.headline, /whether the outage in black-hole core is permanent/u);
     assert.doesNotMatch(report.coverage.join(), /Neither lab failed over/u);
+  });
+
+  it('searches the worst moment in both labs, and then also for the flows that a permanent outage hides', async () => {
+    const signal = 'ipv4.reaches["h1","h2"]';
+    const lab = {
+      ...THREE_HOSTS,
+      outage: only('node-stop r3', Infinity),
+      isSpared: (from, to) => ![from, to].includes('h3'),
+      lateEvents: (failure) =>
+        failure === 'node-stop r3'
+          ? [false, true].map((value, i) => ({ t: 5e9 + i * 3e9, type: 'signal', signal, value }))
+          : [],
+    };
+    const { runs } = await runModeledReview({ old: lab, new: lab }, { kinds: ['node-stop'], moments: 1 });
+    const listSearches = (side, failure) =>
+      runs
+        .filter((run) => run.side === side && run.failures[0] === failure && run.draft.searchesWorstCase)
+        .map(({ draft }) => draft.measure.failure.time.includes('h3'));
+    for (const side of ['old', 'new'])
+      assert.deepEqual(
+        [listSearches(side, 'node-stop r2'), listSearches(side, 'node-stop r3')],
+        [[true], [true, false]],
+      );
   });
 
   it('passes with an improvement', async () => {
@@ -275,9 +299,9 @@ describe('a review of two labs @slow', () => {
 
   it('tries one failure in each run, and gives all runs of a side and round the same past', async () => {
     const { runs } = await runModeledReview({ old: {}, new: {} });
-    const pasts = runs.slice(2).map(({ side, draft: { timeline, recovery: _recovery, ...past } }) => {
+    const pasts = runs.slice(2).map(({ side, draft: { timeline, observe, probes, ready, sweep } }) => {
       assert.ok(timeline.length <= 1);
-      return JSON.stringify([side, past]);
+      return JSON.stringify([side, observe, probes, ready, sweep]);
     });
     assert.deepEqual([pasts.length, new Set(pasts).size], [2 * 2 * 16, 2 * 2]);
   });
@@ -350,7 +374,8 @@ describe('a review of two labs @slow', () => {
     }
 
     it('does not pass a longer outage if silent failures are not tried', async () => {
-      const models = { old, new: withOutage('carrier-loss up', 9000) };
+      const events = [{ t: 0, type: 'notice', key: FLOW_SPREAD_KEY, message: 'all flows take one path' }];
+      const models = { old: { ...old, events }, new: { ...withOutage('carrier-loss up', 9000), events } };
       assert.equal((await runModeledReview(models, { kinds: ['carrier-loss'] })).report.outcome, 'inconclusive');
     });
 
@@ -573,7 +598,7 @@ describe('a review of two labs @slow', () => {
         [0.8, 'pass', 2, /no difference/],
         [1, 'pass', 2, /unnoticed in the measure m \(scenario mine, resolution of 500 ms\)/],
         [1.1, 'pass', 2, /no difference/],
-        [1.2, 'inconclusive', 7, /now 1.2 s instead of 1 s\. Its resolution of 500 ms can explain that/],
+        [1.2, 'inconclusive', 4, /now 1.2 s instead of 1 s\. Its resolution of 500 ms can explain that/],
         [1.7, 'fail', 4, /1 regression/],
       ] as const) {
         it(`gives "${outcome}" if it goes from 1 s to ${value} s`, async () => {
