@@ -11,7 +11,7 @@ import { FAILING_SEVERITIES } from '../sampling/assess-failures.ts';
 import { listSides } from '../sides.ts';
 import { buildAudit } from './build-audit.ts';
 import { buildDifferences, type SaveScenario } from './build-differences.ts';
-import { describeCoverage, describeProgress } from './describe-coverage.ts';
+import { describeCoverage, describeProgress, listAdvice } from './describe-coverage.ts';
 import { describeUntested } from './describe-untested.ts';
 import { abbreviate, listChanges } from './list-changes.ts';
 import {
@@ -70,6 +70,7 @@ export function buildReviewReport(review: Review, inputs: ReportInputs): ReviewR
     ...inputs.header,
     ...findings,
     coverage: setup === undefined ? [] : describeWork(review, setup),
+    advice: setup === undefined ? [] : listAdvice(review, setup, failures),
     ...(isAudit &&
       setup && {
         untested: describeUntested(review, setup, failures),

@@ -5,7 +5,9 @@ import { getIndicatorKey } from '../lab/indicators.ts';
 import type { Review, ReviewSetup } from '../review.ts';
 import { getToleratedOutageMs, toBadness } from '../sampling/judge.ts';
 import { getSideKey, getValue, listReviewedValues, type CaseSample } from '../sampling/sample.ts';
+import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import { abbreviate } from './list-changes.ts';
+import type { AuditedFailure } from './review-report.ts';
 import { describeResolution, formatOutage } from './sentences.ts';
 
 /** Says how far a review got before it ended early. */
@@ -18,10 +20,30 @@ export function describeProgress({ cases }: Review): readonly string[] {
 }
 
 export function describeOmitted({ traffic: { omitted } }: ReviewSetup): string | false {
-  return (
-    omitted.length > 0 &&
-    `The lab is large, so no traffic was sent to ${abbreviate(omitted)}. Choose the nodes with --endpoint.`
+  return omitted.length > 0 && `The lab is large, so no traffic was sent to ${abbreviate(omitted)}.`;
+}
+
+/** Lists the cases in which no lab has failed over, even in a long failure. */
+function listEndlessCases(cases: readonly ScheduledCase[]): readonly ScheduledCase[] {
+  return cases.filter(({ longFailure, reviewCase: { sides } }) =>
+    sides.every((side) => longFailure?.permanentKeys.some((key) => key.startsWith(getSideKey(side, '')))),
   );
+}
+
+/** Names the options that would remove a limit of the result. */
+export function listAdvice(
+  { cases }: Review,
+  setup: ReviewSetup,
+  failures: readonly AuditedFailure[],
+): readonly string[] {
+  const sentences = [
+    failures.some(({ severity, outage }) => severity === 'unknown' && outage !== 0) &&
+      'To decide an outage that is close to the limit, raise --rate. Other seeds (--moments) may give a longer outage.',
+    listEndlessCases(cases).length > 0 &&
+      'If a failover has an even slower timer than the longest failure, raise --hold.',
+    setup.traffic.omitted.length > 0 && 'To send traffic to other nodes, choose them with --endpoint.',
+  ];
+  return sentences.filter((sentence) => sentence !== false);
 }
 
 /** Describes the failures and traffic that a review has tested, and the parts of the lab that it has skipped. */
@@ -49,9 +71,7 @@ export function describeCoverage(
   );
   const wasSearched = cases.some(({ reviewCase }) => reviewCase.samples.new.some(({ search }) => search !== undefined));
   const atWorst = wasSearched ? ', at the worst moment that the search found' : '';
-  const endless = cases.filter(({ longFailure, reviewCase: { sides } }) =>
-    sides.every((side) => longFailure?.permanentKeys.some((key) => key.startsWith(getSideKey(side, '')))),
-  );
+  const endless = listEndlessCases(cases);
   const flows = [
     ...(flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${formatCount(rate, 'packet')} per second`]),
     ...(largeCount === 0 ? [] : [`${formatCount(largeCount, 'flow')} with packets of ${largePacketBytes} bytes`]),
@@ -87,7 +107,7 @@ export function describeCoverage(
       `Tried ${formatCount(rounds.length, 'failure')} with ${range} ${most === 1 ? 'seed' : 'seeds'}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
     extended.length > 0 && `These failures lasted longer, because their failover is slow: ${abbreviate(extended)}.`,
     endless.length > 0 &&
-      `${isAudit ? 'The lab did not fail' : 'Neither lab failed'} over within ${formatOutage(endless[0]!.longFailure!.holdMs)} in ${abbreviate(endless.map(({ reviewCase }) => reviewCase.id))}, although other cables lead around the failure. If a timer is even slower, raise --hold.`,
+      `${isAudit ? 'The lab did not fail' : 'Neither lab failed'} over within ${formatOutage(endless[0]!.longFailure!.holdMs)} in ${abbreviate(endless.map(({ reviewCase }) => reviewCase.id))}, although other cables lead around the failure.`,
     flows.length > 0 && `Sent ${formatList(flows)}.`,
     isAudit && users.length > 0 && `The traffic of ${abbreviate(users)} decides the result.`,
     services.length > 0 && `Monitored the availability of ${abbreviate(services)}.`,

@@ -49,7 +49,7 @@ const LIMITS = { major: 20, minor: 6, effects: 3, diffLines: 40 };
 
 /** @param topology the new lab, which an audit draws */
 export function describeReview(report: ReviewReport, topology: Topology): PageDocument {
-  const { labs, outcome, headline, failures, differences, coverage, commits = {}, untested = [] } = report;
+  const { labs, outcome, headline, failures, differences, coverage, commits = {}, untested = [], advice = [] } = report;
   const hasSheet = failures.length > 0;
   const fitsOnSheet = hasSheet && report.undecided.length <= MAX_PRINTED_QUESTIONS;
   const listItems = (
@@ -119,6 +119,7 @@ export function describeReview(report: ReviewReport, topology: Topology): PageDo
         LIMITS.minor,
         TERMINAL,
       ),
+      advice.length > 0 && paragraph(advice.join(' '), { tone: 'dim' }),
       section('Each failure in detail', [tabulateFailures(failures)], FILES),
       failures.length > 0 && section('Topology', [drawAuditDiagram(topology, failures)]),
       listDifferences('Improvements', 'better'),

@@ -15,6 +15,8 @@ export interface ReviewReport extends ReviewHeader, ReviewFindings {
   readonly headline: string;
   /** Sentences that say what was tried. */
   readonly coverage: readonly string[];
+  /** Sentences about options, for the person who runs the review. The printed sheet leaves them out. */
+  readonly advice?: readonly string[];
   /** Sentences that say what an audit does not show. */
   readonly untested?: readonly string[];
   /** The versions of the daemons in an audited lab, of its kernel, and of chaos. */

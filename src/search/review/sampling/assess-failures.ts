@@ -171,7 +171,7 @@ function explainCloseCall(
     const when = of.phase === 'recovery' ? ' after the repair' : '';
     const cause =
       highMs > maxOutageMs
-        ? `the resolution allows ${formatMs(lowMs)} to ${formatMs(highMs)}.${of.indicator?.type === 'traffic' ? ' Raise --rate. Other seeds (--moments) may give a longer outage' : ''}`
+        ? `the resolution allows ${formatMs(lowMs)} to ${formatMs(highMs)}`
         : `the search cannot rule out a moment with up to ${formatMs(possibleMs)}`;
     return `${of.subject} is ${of.problem} for ${formatMs(value)}${when} (limit ${formatMs(maxOutageMs)}), but ${cause}`;
   });

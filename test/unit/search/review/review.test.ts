@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createRandomStream, uniform } from '../../../../src/plugins/fault/random.ts';
 import { FLOW_SPREAD_KEY } from '../../../../src/plugins/probe/flows/flows.ts';
+import { describeSheet } from '../../../../src/search/review/report/audit-sheet.ts';
 import { buildReviewReport } from '../../../../src/search/review/report/build-review-report.ts';
 import { describeReview, renderReviewComment } from '../../../../src/search/review/report/review-document.ts';
 import { equalCostLab, LINKS, parseMs, routedLab, runModeledReview } from './modeled-review.ts';
@@ -876,6 +877,8 @@ describe('an audit of one lab @slow', () => {
       });
       assert.deepEqual([report.outcome, report.failures[0].outage], ['inconclusive', expectedMs]);
       assert.match(renderReviewComment(describeReview(report, topology)), /^\| core .*s, undecided 100 %/mu);
+      assert.match(renderReviewComment(describeReview(report, topology)), /raise --rate/u);
+      assert.doesNotMatch(JSON.stringify([report.headline, describeSheet(report)]), /--rate/u);
     });
   }
 
