@@ -12,7 +12,7 @@ import type { TrafficFrame } from '../../search/worst-case/traffic.ts';
 import type { MomentTrial, TrialRunner } from '../../search/worst-case/trial.ts';
 import type { RunFile } from '../../experiment/run-file/run-file.ts';
 import type { WorstCase } from '../../experiment/run-file/worst-case.schema.ts';
-import type { Caller, ProgressFactory, RunProgress } from './caller.ts';
+import { silentProgress, type Caller, type ProgressFactory, type RunProgress } from './caller.ts';
 import type { PreparedRun } from './directory/fill-run-directory.ts';
 import { findOriginNs } from './directory/write-pcapng.ts';
 import type { SharedPast } from './engine/engine-input.ts';
@@ -35,7 +35,8 @@ export interface SearchResult {
   /** Its directory stays in `scratchPath`. */
   readonly worst: MomentTrial;
   readonly worstCase: WorstCase;
-  readonly progress: RecordedProgress;
+  /** A review shows no progress of single runs. */
+  readonly progress: RecordedProgress | undefined;
 }
 
 /** @throws ChaosError if the search is impossible with this setup */
@@ -74,9 +75,9 @@ export async function findWorstCase({
     count += 1;
     const directory = join(scratchPath, String(count));
     const past = { isTrial: isReview, watchedPlan: plan, sharedUntilNs: [0, unchangedNs], framesFromNs: unchangedNs };
-    const progress = new RecordedProgress();
-    recordings.set(directory, progress);
-    const { result, reportSource } = await runPlan(trialPlan, directory, past, progress.listener);
+    if (!isReview) recordings.set(directory, new RecordedProgress());
+    const progress = recordings.get(directory)?.listener ?? silentProgress;
+    const { result, reportSource } = await runPlan(trialPlan, directory, past, progress);
     if (caller.interrupts.signal.aborted) log('the search for the worst case was interrupted, so there is no result');
     caller.interrupts.signal.throwIfAborted();
     const started = reportSource.events.slice(0, 1);
@@ -98,7 +99,7 @@ export async function findWorstCase({
   const found = await searchWorstCase(plan, { run, isReview }, (name) =>
     log(`searching for the worst moment of ${name}`),
   );
-  return { ...found, progress: recordings.get(found.worst.directory)! };
+  return { ...found, progress: recordings.get(found.worst.directory) };
 }
 
 /** Copies the logs of the worst run into a directory that has been prepared with its plan, and evaluates them there. */
@@ -108,7 +109,7 @@ export async function adoptRun(
   createProgress: ProgressFactory,
 ): Promise<EvaluatedRun> {
   const from = worst.directory;
-  await progress.show(run, createProgress);
+  await progress?.show(run, createProgress);
   for (const name of readdirSync(from).filter((each) => !['run.json', 'lab', FRAMES_FILE].includes(each)))
     cpSync(join(from, name), join(to, name), { recursive: true });
   return evaluateRunDirectory(to, { isFinished: true });
