@@ -49,6 +49,8 @@ export const FRAME_DISTANCE_NS = NS_PER_MS;
 /** Common protocols declare a failure after at most four lost frames. A longer fault is noticed at any moment. */
 const MAX_TOLERATED_PERIODS = 5;
 const MAX_STREAMS = 6;
+/** If a fault is noticed equally late at this many moments, no stream decides when. */
+const MAX_FLAT_POINTS = 4;
 /** The effect of a faster stream is too small for the samples to show. */
 const MIN_PERIOD_SAMPLES = 1.5;
 /** Routers shorten each period by a random share of up to 25 %. */
@@ -127,7 +129,7 @@ class Curve {
     // Bursts can follow each other closely, as a request and its response do. Only the outer moments matter then.
     const afterNs = [...involved, ...slow.filter(({ isEndAligned }) => isEndAligned)].map((each) => each.afterNs);
     const beforeNs = slow.flatMap((each) => (each.isEndAligned ? [] : each.beforeNs));
-    return [
+    const momentsNs = [
       ...afterNs
         .filter((ns) => !afterNs.some((other) => other > ns && other - ns <= this.#nearNs))
         .slice(0, MAX_STREAMS),
@@ -140,6 +142,16 @@ class Curve {
         .map((each) => each.afterNs)
         .slice(0, MAX_STREAMS / 2),
     ];
+    return hasOwnEnd && isNoticed && this.#setting.earliestNs === 0
+      ? momentsNs.filter((ns) => this.#canBeHighest(ns))
+      : momentsNs;
+  }
+
+  /** The outage of a fault that is noticed ends no later than that of a later fault. */
+  #canBeHighest(ns: number): boolean {
+    if (this.isFlat && this.#points.length >= MAX_FLAT_POINTS) return false;
+    const next = this.#points.find(({ atNs }) => atNs > ns);
+    return next === undefined || next.valueNs === 0 || next.atNs + next.valueNs - ns > this.#highestNs;
   }
 
   /**

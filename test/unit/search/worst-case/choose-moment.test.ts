@@ -140,6 +140,17 @@ describe('the choice of moments', () => {
     }
   });
 
+  it('skips the frames of other streams that cannot give a longer outage', () => {
+    const getOutageMs = (atMs) => 5000 - modulo(atMs - 900, 1000);
+    const traffic = [700, 900, 300, 500].map((frameMs) => toTraffic(frameMs, 1000));
+    const timer = search(getOutageMs, { traffic, lengthMs: 9000 });
+    assertFound(timer, 5000, 0);
+    assert.ok(timer.count <= 5, timer.text);
+    const many = [100, 250, 400, 550, 700, 850].map((frameMs) => toTraffic(frameMs, 1000));
+    const flat = search(() => 3000, { traffic: many, lengthMs: 9000 });
+    assert.deepEqual([flat.shape, flat.count], ['flat', 5]);
+  });
+
   it('rarely claims to have converged if chance decides the outage', () => {
     const shapes = SEEDS.map((seed) => search((atMs) => 1000 + 3000 * draw(seed, atMs)).shape);
     const convergedCount = shapes.filter((shape) => shape !== 'open').length;
