@@ -38,6 +38,13 @@ describe('planRequests', () => {
     assert.throws(() => parseBatchRequest(moved), /0 was changed or removed/);
   });
 
+  it('asks for the worst case in a request that has its own key, and keeps that as JSON', async () => {
+    const [plain, worst] = [await planFirst('two-nodes'), await planFirst('two-nodes', { worstCase: true })];
+    const received = parseBatchRequest(JSON.parse(JSON.stringify(worst)));
+    assert.deepEqual([plain.run.searchesWorstCase, received.run.searchesWorstCase], [undefined, true]);
+    assert.notEqual(worst.key, plain.key);
+  });
+
   it('rejects invalid options and requests', async () => {
     await assert.rejects(planFirst('two-nodes', { seed: 1 }), /no option 'seed'\nhint: did you mean seeds\?/);
     const request = await planFirst('two-nodes');
