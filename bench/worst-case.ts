@@ -56,6 +56,11 @@ function compare(cgroup: TestCgroup, each: WorstCaseCase): readonly Measurement[
   return [
     createMeasurement(`${name}: longest outage`, search.outagesMs[0] ?? NaN, 'ms', longest),
     createMeasurement(`${name}: search`, search.cpuS, 'CPU s', { name: 'the sweep', value: sweep.cpuS }),
+    // Both start with one run from boot, which the choice of moments cannot save.
+    createMeasurement(`${name}: search after the first run`, search.cpuS - boot.cpuS, 'CPU s', {
+      name: 'the sweep after the first run',
+      value: sweep.cpuS - boot.cpuS,
+    }),
     createMeasurement(`${name}: search`, search.cpuS, 'CPU s', { name: 'one run from boot', value: boot.cpuS }),
   ];
 }
