@@ -38,11 +38,11 @@ import { LabExperiment, STEADY_MS } from './sampling/lab-experiment.ts';
 import { testPredictions } from './sampling/prediction-test.ts';
 import { RouteEvidence } from './sampling/route-evidence.ts';
 import { STEADY_CASE, type CaseSample, type ReviewCase } from './sampling/sample.ts';
-import { getRoundSeed, Sampler } from './sampling/sampler.ts';
+import { getRoundSeed, Sampler, type RoundOptions } from './sampling/sampler.ts';
 import type { ScheduledCase } from './sampling/scheduled-case.ts';
 import { tryLongFailure } from './sampling/slow-failover.ts';
 import { draftUserScenario, readUserRun, type UserScenario } from './sampling/user-scenario.ts';
-import { listHidingKeys } from './sampling/worst-moment.ts';
+import { exceedsMoments, listHidingKeys } from './sampling/worst-moment.ts';
 import { listSides, mapSides, mapSidesAsync, type PerSide, type Side } from './sides.ts';
 
 export interface ReviewSettings extends FailureSelection {
@@ -221,7 +221,11 @@ export class Review {
           const isExplained = !isPatient && routes.explains(each.failure, listDifferences());
           const missCount = await testPredictions({
             listDifferences,
-            takeRound: () => this.#takeCrossedRound(each, true),
+            takeRound: (lead) =>
+              this.#takeCrossedRound(each, {
+                isUrgent: true,
+                keepsMoments: lead !== undefined && exceedsMoments(lead, each.reviewCase),
+              }),
             onConfirmed: (confirmed) => (each.predicted = new Map([...(each.predicted ?? []), ...confirmed])),
             checkRoutes: isExplained ? (round) => routes.holdsIn(round) : undefined,
             isPatient,
@@ -411,25 +415,25 @@ export class Review {
     this.cases.push({ reviewCase, scenario, rounds: 0, plannedRounds: this.settings.moments });
   }
 
-  async #takeRound(scheduled: ScheduledCase, round: number, isUrgent: boolean): Promise<void> {
-    await this.#sampler!.takeRound(scheduled.reviewCase, round, isUrgent);
+  async #takeRound(scheduled: ScheduledCase, round: number, options: RoundOptions): Promise<void> {
+    await this.#sampler!.takeRound(scheduled.reviewCase, round, options);
     scheduled.rounds += 1;
   }
 
   /** Gives the cases this many rounds. A case starts again if its samples show that it needs another kind of run. */
-  async #takeRounds(counts: ReadonlyMap<ScheduledCase, number>, isUrgent: boolean): Promise<void> {
+  async #takeRounds(counts: ReadonlyMap<ScheduledCase, number>, options: RoundOptions): Promise<void> {
     const due = [...counts].flatMap(([each, count]) =>
       Array.from({ length: count - each.rounds }, (_, i) => ({ each, round: each.rounds + i })),
     );
     // The runs of one round share their checkpoints.
     due.sort((a, b) => a.round - b.round);
-    const taken = due.map(({ each, round }) => ({ each, done: this.#takeRound(each, round, isUrgent) }));
+    const taken = due.map(({ each, round }) => ({ each, done: this.#takeRound(each, round, options) }));
     const revisions = [...Map.groupBy(taken, ({ each }) => each)].map(async ([each, rounds]) => {
       await Promise.all(rounds.map(({ done }) => done));
       if (!(await this.#extendFailure(each)) && !this.#narrowSearch(each)) return;
       each.rounds = 0;
       this.#sampler!.discard(each.reviewCase);
-      await this.#takeRounds(new Map([[each, counts.get(each)!]]), isUrgent);
+      await this.#takeRounds(new Map([[each, counts.get(each)!]]), { ...options, keepsMoments: false });
     });
     await Promise.all(revisions);
   }
@@ -467,15 +471,15 @@ export class Review {
     return hiding.length > 0;
   }
 
-  #takeCrossedRound(scheduled: ScheduledCase, isUrgent = false): Promise<boolean> {
+  #takeCrossedRound(scheduled: ScheduledCase, options: RoundOptions = {}): Promise<boolean> {
     return this.crossings.takeRounds(scheduled, () => {
       scheduled.plannedRounds = Math.max(scheduled.plannedRounds, scheduled.rounds + 1);
-      return this.#takeRounds(new Map([[scheduled, scheduled.rounds + 1]]), isUrgent);
+      return this.#takeRounds(new Map([[scheduled, scheduled.rounds + 1]]), options);
     });
   }
 
   #takePlannedRounds(): Promise<void> {
-    return this.#takeRounds(new Map(this.cases.map((each) => [each, each.plannedRounds])), false);
+    return this.#takeRounds(new Map(this.cases.map((each) => [each, each.plannedRounds])), {});
   }
 
   #findReferences(): References {

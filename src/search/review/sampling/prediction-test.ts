@@ -5,8 +5,11 @@ import { getToleratedLimit, type ConfirmedByPrediction, type ValueDifference } f
 export interface PredictedCase {
   /** Returns the differences in the samples so far. */
   readonly listDifferences: () => readonly ValueDifference[];
-  /** Returns false if it could not add a sample. */
-  readonly takeRound: () => Promise<boolean>;
+  /**
+   * Returns false if it could not add a sample.
+   * @param lead set for the first prediction of a case, which is usually right
+   */
+  readonly takeRound: (lead?: ValueDifference) => Promise<boolean>;
   readonly onConfirmed: (confirmed: ConfirmedByPrediction) => void;
   /** Set if the routes explain the first round's differences. Returns true if a later round has the same routes. */
   readonly checkRoutes?: ((round: number) => Promise<boolean>) | undefined;
@@ -91,7 +94,7 @@ export async function testPredictions(subject: PredictedCase): Promise<number> {
     const threshold = Math.min((lead.lowWorst + minOf(lead.exceeding)) / 2, Number.MAX_VALUE);
     let aboveCount = lead.exceeding.length;
     await predict(lead, async () => {
-      rounds.canContinue = await takeRound();
+      rounds.canContinue = await takeRound(isPatient || missCount > 0 ? undefined : lead);
       const now = findAgain(listDifferences(), lead);
       if (!rounds.canContinue || now === undefined || now.lowWorst > threshold) return 'miss';
       const earlierCount = aboveCount;

@@ -54,6 +54,8 @@ export interface FailureMoment {
 export interface MomentFinding {
   /** By how much the outage may be longer at another moment. It is 0 if the search converged on the moment of this run. */
   readonly marginMs: number;
+  /** The difference between the longest and the shortest outage of the moments that were tried. */
+  readonly rangeMs: number;
   /** Such as '1 ms after a BGP keepalive from r1'. */
   readonly reason: string | undefined;
 }

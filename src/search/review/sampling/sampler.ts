@@ -2,6 +2,12 @@ import type { ReviewRunner, ScenarioDraft } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
 import type { CaseSample, ReviewCase, SampleOrigin } from './sample.ts';
 
+export interface RoundOptions {
+  readonly isUrgent?: boolean;
+  /** Whether to use the moments of the first round instead of a search. */
+  readonly keepsMoments?: boolean;
+}
+
 /** The seeds of one review do not overlap with those of a review with the next seed. */
 const SEEDS_PER_REVIEW = 1000;
 
@@ -25,10 +31,12 @@ export class Sampler {
   }
 
   /** Adds one sample to each side of a case. */
-  async takeRound(reviewCase: ReviewCase, round: number, isUrgent: boolean): Promise<void> {
-    const pending = reviewCase.sides.map(
-      async (side) => [side, await this.#run(reviewCase, side, this.getOrigin(side, round), { isUrgent })] as const,
-    );
+  async takeRound(reviewCase: ReviewCase, round: number, { isUrgent, keepsMoments }: RoundOptions): Promise<void> {
+    const pending = reviewCase.sides.map(async (side) => {
+      const moment = keepsMoments === true ? reviewCase.samples[side][0]?.moment : undefined;
+      const origin = { ...this.getOrigin(side, round), ...(moment && { moment }) };
+      return [side, await this.#run(reviewCase, side, origin, { isUrgent })] as const;
+    });
     for (const [side, sample] of await Promise.all(pending)) {
       reviewCase.samples[side].push(sample);
       reviewCase.samples[side].sort((a, b) => a.round - b.round);

@@ -1,5 +1,5 @@
 /** Asks the search for the worst moments of one failure, and reads its result. */
-import { maxOf } from '../../../base/collections/lists.ts';
+import { maxOf, minOf } from '../../../base/collections/lists.ts';
 import { summarizeCurve } from '../../../results/check/worst-case.ts';
 import { NS_PER_MS, NS_PER_S } from '../../../input/scenario/units.ts';
 import { isHardKind, isRepeated, type LabFailure } from '../lab/failures.ts';
@@ -7,7 +7,7 @@ import { formatCondition, isJudged, type Indicator } from '../lab/indicators.ts'
 import type { ReviewRun, ScenarioDraft } from '../review-runner.ts';
 import type { Side } from '../sides.ts';
 import type { FailureTrial } from './failure-trial.ts';
-import { getToleratedOutageMs } from './judge.ts';
+import { getToleratedOutageMs, type ValueDifference } from './judge.ts';
 import { getOutageKey, getSideKey, type MomentFinding, type ReviewCase, type SampleContent } from './sample.ts';
 
 export const FAILURE_STEP = 'failure';
@@ -71,6 +71,12 @@ export function listHidingKeys(trial: FailureTrial, { sides, samples }: ReviewCa
   );
 }
 
+/** Returns true if a difference is so large that further seeds can confirm it at any moment, without a search. */
+export function exceedsMoments({ of, lowWorst, exceeding }: ValueDifference, { samples }: ReviewCase): boolean {
+  const rangesMs = [...samples.old, ...samples.new].map(({ search }) => search?.[of.phase]?.rangeMs ?? 0);
+  return of.type === 'outage' && minOf(exceeding) - lowWorst > 2 * maxOf(rangesMs);
+}
+
 /** Returns nothing for a run without a search. */
 export function readSearch({ report, signals }: ReviewRun): Pick<SampleContent, 'moment' | 'search'> {
   const { start, end } = signals.times.steps.get(FAILURE_STEP)?.scheduled ?? {};
@@ -79,9 +85,11 @@ export function readSearch({ report, signals }: ReviewRun): Pick<SampleContent, 
   const byPhase = Map.groupBy(report.worstCase.curves, ({ name }) => name);
   const findings = [...byPhase].map(([phase, curves]): [string, MomentFinding] => {
     const ownNs = Number(report.measures.find(({ name }) => name === phase)?.value) * NS_PER_S;
-    const possibleNs = maxOf(curves.map((curve) => summarizeCurve(curve).possibleNs));
+    const summaries = curves.map(summarizeCurve);
+    const possibleNs = maxOf(summaries.map((each) => each.possibleNs));
+    const rangeMs = maxOf(summaries.map(({ lowNs, highNs }) => highNs - lowNs)) / NS_PER_MS;
     const reason = curves.findLast((curve) => curve.reason !== undefined)?.reason;
-    return [phase, { marginMs: Math.max(0, possibleNs - ownNs) / NS_PER_MS, reason }];
+    return [phase, { marginMs: Math.max(0, possibleNs - ownNs) / NS_PER_MS, rangeMs, reason }];
   });
   return { moment: { atNs: start, forNs: end - start }, search: Object.fromEntries(findings) };
 }

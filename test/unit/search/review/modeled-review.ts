@@ -67,6 +67,8 @@ export interface LabModel {
   /** The failures after which the lab does not return to its initial state. */
   lasting?: string[];
   isBroken?: boolean;
+  /** If set, a search reports this difference between its longest and its shortest outage. */
+  momentRangeMs?: number;
   /** Further events of every run. */
   events?: object[];
   /** Returns further events that follow a failure. */
@@ -204,6 +206,18 @@ function simulate(model: LabModel, draft) {
     ...events.filter(({ t }) => t <= endNs).sort((a, b) => a.t - b.t),
     { t: endNs, type: 'run-ended', reason: 'completed' },
   ]);
+  if (draft.searchesWorstCase && model.momentRangeMs !== undefined) {
+    const [start, end] = [parseMs(at), parseMs(at) + parseMs(hold)].map((ms) => ms * NS_PER_MS);
+    signals.times.steps.set('failure', {
+      id: 'failure',
+      startNs: start,
+      endNs: end,
+      active: [],
+      scheduled: { start, end },
+    });
+    const points = [0, model.momentRangeMs].map((ms) => [ms, ms * NS_PER_MS]);
+    report.worstCase = { curves: [{ name: 'failure', shape: 'peak', points }] };
+  }
   return { report, events, signals, failures, keep: (name: string) => `${name}/report.html` };
 }
 
@@ -231,7 +245,7 @@ export async function runModeledReview(models: { old?: LabModel; new: LabModel }
       const run = simulate(models[side], draft);
       // A model may draw its report at random, but a run from boot must equal its twin.
       const key = JSON.stringify([side, draft.about, draft.name, draft.sweep, draft.timeline]);
-      if (draft.startsFromBoot === true) run.report = reports.get(key);
+      if (draft.startsFromBoot === true) run.report = reports.get(key) ?? run.report;
       reports.set(key, run.report);
       runs.push({ side, failures: run.failures, draft });
       return read(run);

@@ -98,6 +98,19 @@ describe('a review of two labs @slow', () => {
       );
   });
 
+  for (const [newMs, expected] of [
+    [41_000, [true, false, false, false]],
+    [6000, [true, true, true, true]],
+  ] as const) {
+    it(`confirms ${newMs} ms instead of 3 s ${expected[1] ? 'with' : 'without'} further searches, if the moment makes 2 s of difference`, async () => {
+      const labs = { old: { outage: only(CORE, 3000) }, new: { outage: only(CORE, newMs) } };
+      for (const lab of Object.values(labs)) lab.momentRangeMs = 2000;
+      const { report, runs } = await runModeledReview(labs, { kinds: ['black-hole'], moments: 1 });
+      const own = runs.filter(({ side, failures }) => side === 'old' && failures[0] === CORE);
+      assert.deepEqual([report.outcome, own.map(({ draft }) => draft.searchesWorstCase === true)], ['fail', expected]);
+    });
+  }
+
   it('passes with an improvement', async () => {
     const { report, sentences } = await runModeledReview({
       old: { outage: only(CORE, Infinity) },
