@@ -11,7 +11,7 @@ import { chooseNextStep, getToleranceNs, type CurveSetting } from './choose-mome
 import { listPoints, toCurve, type Moment } from './moment-curve.ts';
 import { isWatched, listEarlierChecks, readOutages, type Outage } from './outages.ts';
 import { isWorseMoment } from './rank-moments.ts';
-import { getNeededLengthNs, haveEnded, shortenPlan } from './short-trials.ts';
+import { getNeededLengthNs, haveEnded, shortenFault, shortenRecovery } from './short-trials.ts';
 import { MAX_WATCH_NS, suggestMoments } from './suggest-moments.ts';
 import type { MomentTrial, SearchContext } from './trial.ts';
 
@@ -66,17 +66,27 @@ export class BoundarySearch {
 
   get isWatched(): boolean {
     const { plan, result } = this.#written;
-    return this.#moments[0]!.outages.length > 0 || isWatched(plan, result, this.#getPeriod(this.#written, this.#index));
+    return this.outages.length > 0 || isWatched(plan, result, this.#getPeriod(this.#written, this.#index));
   }
 
   get canMove(): boolean {
     return this.#room.canDelay || this.#room.earlierNs > 0;
   }
 
+  /** The outages with the written moment. */
+  get outages(): readonly Outage[] {
+    return this.#moments[0]!.outages;
+  }
+
+  /** Whether the boundary costs more than a single sample. */
+  get hasOutage(): boolean {
+    return this.outages.some(({ valueNs = Infinity, resolutionNs }) => valueNs > getToleranceNs(0, resolutionNs));
+  }
+
   /** Whether an outage lasts as long as the fault that starts here. */
   get hasLastingOutage(): boolean {
     const lengthNs = this.#getFaultLengthNs();
-    return this.#moments[0]!.outages.some(
+    return this.outages.some(
       ({ valueNs = 0, resolutionNs }) =>
         lengthNs < Infinity && valueNs >= lengthNs - getToleranceNs(lengthNs, resolutionNs),
     );
@@ -155,10 +165,11 @@ export class BoundarySearch {
 
   /** Returns undefined if the moment needs a trial of full length. */
   async #runShort(atNs: number): Promise<MomentTrial | undefined> {
-    const { outages } = this.#moments[0]!;
-    const lengthNs = getNeededLengthNs(outages);
-    if (!this.#context.isReview || !this.#room.followsPause || lengthNs >= this.#getFaultLengthNs()) return undefined;
-    const trial = await this.#run(atNs, shortenPlan(this.#room.move(atNs), lengthNs, outages));
+    const lengthNs = getNeededLengthNs(this.outages);
+    const { fromNs, toNs } = this.#getPeriod(this.#written, this.#index);
+    if (!this.#context.isReview || fromNs + lengthNs >= Math.min(toNs, this.#written.times.endNs)) return undefined;
+    const shorten = this.#room.followsPause ? shortenFault : shortenRecovery;
+    const trial = await this.#run(atNs, shorten(this.#room.move(atNs), lengthNs));
     if (haveEnded(readOutages(trial, this.#getPeriod(trial, this.#index)), lengthNs)) return trial;
     trial[Symbol.dispose]();
     return undefined;

@@ -60,7 +60,7 @@ const SLOPE_TOLERANCES = 3;
 /** A gap is not split in the middle, because round times are often in step with a timer. */
 const SPLIT_SHARE = 0.53;
 /** Multiples of this share are out of step with any period. */
-const GOLDEN_SHARE = 0.381966;
+export const GOLDEN_SHARE = 0.381966;
 /** If this many points fit no sawtooth, chance decides the value. */
 const MAX_UNEXPLAINED_POINTS = 8;
 
@@ -98,6 +98,12 @@ class Curve {
 
   get isFlat(): boolean {
     return this.#spreadNs <= this.#toleranceNs;
+  }
+
+  /** Moments that are close to each other give equal values on any curve. */
+  get #hasEnoughFlatPoints(): boolean {
+    const widthNs = this.#points.at(-1)!.atNs - this.#points[0]!.atNs;
+    return this.isFlat && this.#points.length >= MAX_FLAT_POINTS && widthNs >= SLOPE_TOLERANCES * this.#toleranceNs;
   }
 
   tryFirstNew(momentsNs: readonly number[]): NextStep | undefined {
@@ -149,7 +155,7 @@ class Curve {
 
   /** The outage of a fault that is noticed ends no later than that of a later fault. */
   #canBeHighest(ns: number): boolean {
-    if (this.isFlat && this.#points.length >= MAX_FLAT_POINTS) return false;
+    if (this.#hasEnoughFlatPoints) return false;
     const next = this.#points.find(({ atNs }) => atNs > ns);
     return next === undefined || next.valueNs === 0 || next.atNs + next.valueNs - ns > this.#highestNs;
   }
@@ -159,6 +165,7 @@ class Curve {
    * slope to find.
    */
   confirmFlat(): NextStep {
+    if (this.#highestNs > 0 && this.#setting.earliestNs === 0 && this.#hasEnoughFlatPoints) return done('flat');
     const stepNs = SLOPE_TOLERANCES * getToleranceNs(this.#writtenNs, this.#setting.resolutionNs);
     const distantNs = GOLDEN_SHARE * Math.max(this.#writtenNs, NS_PER_S);
     // The retries that a fault starts move with the fault, so only another length shows them.

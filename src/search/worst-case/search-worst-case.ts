@@ -4,11 +4,11 @@ import type { Plan } from '../../experiment/plan/plan.ts';
 import { formatMove } from '../../experiment/run-file/format-move.ts';
 import { getHighestNs, selectHighest } from '../../experiment/run-file/highest-curves.ts';
 import type { WorstCase } from '../../experiment/run-file/worst-case.schema.ts';
-import { isUsable } from '../../results/check/is-usable.ts';
 import { listBoundaries } from './boundaries.ts';
 import { BoundarySearch, type BoundaryResult } from './boundary-search.ts';
 import { ENDLESS_NS } from './outages.ts';
-import { SEVERITY, type MomentTrial, type SearchContext, type TrialRunner } from './trial.ts';
+import { isValid, SEVERITY, type MomentTrial, type SearchContext, type TrialRunner } from './trial.ts';
+import { tryShortFault, type ShortFaultResult } from './try-short-fault.ts';
 import { varyHash } from './vary-hash.ts';
 
 /** Each step adds runs and makes them longer, so the cost grows with the square of their number. */
@@ -35,8 +35,11 @@ export async function searchWorstCase(
     runCount += 1;
     return context.run(...request);
   };
-  const written = await run({ ...plan, hashRound: plan.hashRound ?? 0 }, 0);
-  if (written.result.endReason !== 'completed' || !isUsable(written.result.claims, 'failure')) {
+  const short = context.isReview ? await tryShortFault(plan, { ...context, run }) : { plan };
+  // All failures of a review have the same past.
+  const unchangedNs = context.isReview ? plan.steps[0]!.startNs : 0;
+  const written = await run({ ...short.plan, hashRound: plan.hashRound ?? 0 }, unchangedNs);
+  if (!isValid(written)) {
     const skipped = ['the timeline, because the run with the written times has no valid result'];
     return {
       worst: written,
@@ -46,7 +49,7 @@ export async function searchWorstCase(
   const { trials, hashCount, missed } =
     plan.hashRound === undefined ? await varyHash(written, run) : { trials: [written], hashCount: 1, missed: [] };
   const results: TimelineResult[] = [];
-  for (const trial of trials) results.push(await searchTimeline(trial, { ...context, run }, onBoundary));
+  for (const trial of trials) results.push(await searchTimeline(trial, { ...context, run }, short, onBoundary));
   const { worst, searched, skipped } = results.sort(compareWorstFirst)[0]!;
   const reason = `none of ${hashCount} hashes made the fault interrupt a probe. If the probe's traffic can cross it, add 'flows'`;
   const unsearched = [...skipped, ...missed.map((name) => ({ name: `other paths at ${name}`, reason }))];
@@ -73,6 +76,7 @@ export async function searchWorstCase(
 async function searchTimeline(
   written: MomentTrial,
   context: SearchContext,
+  short: ShortFaultResult,
   onBoundary: (name: string) => void,
 ): Promise<TimelineResult> {
   const boundaries = listBoundaries(written.plan, written.times);
@@ -83,7 +87,10 @@ async function searchTimeline(
     const search = new BoundarySearch(boundaries, index, worst, context);
     // A review tries such a failure again, for a longer time or without that outage.
     if (context.isReview && search.hasLastingOutage) break;
-    if (!search.isWatched) skipped.push({ name, reason: 'no check or outage measure covers the time after that' });
+    const known = index === 0 ? short.getSearch?.(search.outages) : undefined;
+    if (known !== undefined) searched.push({ ...known, name });
+    else if (context.isReview && !search.hasOutage) skipped.push({ name, reason: 'it causes no outage' });
+    else if (!search.isWatched) skipped.push({ name, reason: 'no check or outage measure covers the time after that' });
     else if (!search.canMove) skipped.push({ name, reason: 'a trigger sets the moment' });
     else {
       onBoundary(name);

@@ -1,5 +1,6 @@
 import type { Plan } from '../../experiment/plan/plan.ts';
 import type { SignalLog } from '../../results/check/bounds/signal-log.ts';
+import { isUsable } from '../../results/check/is-usable.ts';
 import type { RunTimes } from '../../results/check/log/run-times.ts';
 import type { CheckOutcome, RunResult } from '../../results/check/result.ts';
 import type { TrafficFrame } from './traffic.ts';
@@ -24,6 +25,11 @@ export interface SearchContext {
   readonly run: TrialRunner;
   /** The plan of a review has no checks, and one step, which stands for a permanent failure. */
   readonly isReview: boolean;
+}
+
+/** Returns true if the search can start from this run. */
+export function isValid({ result }: MomentTrial): boolean {
+  return result.endReason === 'completed' && isUsable(result.claims, 'failure');
 }
 
 export const SEVERITY: Readonly<Record<CheckOutcome, number>> = { pass: 0, inconclusive: 1, known: 2, fail: 1000 };

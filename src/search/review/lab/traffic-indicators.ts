@@ -29,6 +29,8 @@ interface MatrixPlan {
   readonly bytes?: number;
 }
 
+/** A longer interval saves CPU time, but each run then waits longer for its last results. */
+const POLL = '2s';
 const RATES = [50, 20, 10, 5, 2];
 /** The packets of all flows together. Sending them is the largest cost of a review. */
 const PACKET_BUDGETS_PER_S = { default: 300, precise: 1400, betweenRouters: 100 };
@@ -145,7 +147,7 @@ function listFlows(
     const size = bytes === undefined ? {} : { size: `${bytes}B`, fragment: 'sender' };
     const probes = {
       [id]: {
-        matrix: { from: names, addresses, sources: addresses, rate: `${rate}/s`, ...flows, ...size, poll: '5s' },
+        matrix: { from: names, addresses, sources: addresses, rate: `${rate}/s`, ...flows, ...size, poll: POLL },
       },
     };
     const subject = isDualStack ? `${family.replace('ip', 'IP')} traffic` : 'traffic';

@@ -108,7 +108,7 @@ export class LabExperiment {
       timeline: trial === undefined ? [] : [toStep(trial)],
       recovery: toDuration((trial?.timing.recoveryMs ?? STEADY_MS) + TAIL_MS),
       settled: [],
-      ...(trial && moment === undefined && draftSearch(trial, this.#side, this.#indicators, listWindows(trial))),
+      ...(trial && moment === undefined && draftSearch(trial, this.#side, this.#indicators)),
       expect: this.#draftChecks(limits, trial),
       sweep: { seeds: seed },
     };

@@ -15,6 +15,9 @@ export const FAILURE_STEP = 'failure';
 /** Each measure is named after its phase. */
 type Phase = 'failure' | 'recovery';
 
+/** The search can shorten the recovery of a trial, so no window has a fixed end. */
+const WINDOWS: Readonly<Record<Phase, string>> = { failure: FAILURE_STEP, recovery: `${FAILURE_STEP}.end .. run.end` };
+
 /**
  * Lists the phases whose moment is searched. Chance decides the result of a repeated failure, and pairs are too
  * many. A link has two one-way losses, so their repair is left to the search of its silent failure.
@@ -26,13 +29,11 @@ export function listSearchedPhases(failure: LabFailure): readonly Phase[] {
 
 /**
  * Each measure costs runs, so all indicators share one for each phase: the time for which any of them is violated.
- * @param windows the time window of each phase, in the scenario language
  */
 export function draftSearch(
   trial: FailureTrial,
   side: Side,
   indicators: readonly Indicator[],
-  windows: Readonly<Record<Phase, string>>,
 ): Pick<ScenarioDraft, 'searchesWorstCase'> & { readonly measure?: object } {
   const measures = listSearchedPhases(trial.failure).flatMap((phase) => {
     const measured = indicators.filter(
@@ -42,7 +43,7 @@ export function draftSearch(
     const condition = `not (${measured.map(formatCondition).join(' and ')})`;
     return measured.length === 0
       ? []
-      : [[phase, { [form]: condition, during: windows[phase], better: 'lower' }] as const];
+      : [[phase, { [form]: condition, during: WINDOWS[phase], better: 'lower' }] as const];
   });
   return measures.length === 0 ? {} : { searchesWorstCase: true, measure: Object.fromEntries(measures) };
 }

@@ -148,7 +148,7 @@ describe('the choice of moments', () => {
     assert.ok(timer.count <= 5, timer.text);
     const many = [100, 250, 400, 550, 700, 850].map((frameMs) => toTraffic(frameMs, 1000));
     const flat = search(() => 3000, { traffic: many, lengthMs: 9000 });
-    assert.deepEqual([flat.shape, flat.count], ['flat', 5]);
+    assert.deepEqual([flat.shape, flat.count], ['flat', 4]);
   });
 
   it('rarely claims to have converged if chance decides the outage', () => {
