@@ -9,6 +9,8 @@ export interface ReviewTiming {
   readonly holdMs: number;
   /** How long the lab is observed after a failure has ended. */
   readonly recoveryMs: number;
+  /** The recovery ends earlier if the lab has been healthy and in its initial state for this long. */
+  readonly restoredMs: number;
 }
 
 const MIN_HOLD_MS = 30_000;
@@ -39,10 +41,12 @@ export function deriveTiming(
   const holdMs = chosen.holdMs ?? roundUp(Math.max(MIN_HOLD_MS, detectionMs + MARGIN_MS));
   // TCP doubles the pause between its attempts, so a BGP session can stay down for as long again as the failure lasted.
   const reconnectMs = timers.some(({ protocol }) => protocol === 'bgp') ? Math.max(holdMs, BGP_ERROR_WAIT_MS) : 0;
+  const restoredMs = roundUp(Math.max(MARGIN_MS, bootMs + periodMs, treeMs) + MARGIN_MS);
   return {
     warmupMs: roundUp(1.25 * settledMs + 2 * MARGIN_MS),
     holdMs,
-    recoveryMs: chosen.recoveryMs ?? roundUp(Math.max(MARGIN_MS, bootMs + periodMs, treeMs, reconnectMs) + MARGIN_MS),
+    recoveryMs: chosen.recoveryMs ?? Math.max(restoredMs, roundUp(reconnectMs + MARGIN_MS)),
+    restoredMs: chosen.recoveryMs ?? restoredMs,
   };
 }
 

@@ -71,6 +71,10 @@ export function describeCoverage(
   );
   const wasSearched = cases.some(({ reviewCase }) => reviewCase.samples.new.some(({ search }) => search !== undefined));
   const atWorst = wasSearched ? ', at the worst moment that the search found' : '';
+  const earlyEnd =
+    timing.restoredMs < timing.recoveryMs
+      ? `, or until the lab has been back to normal for ${formatOutage(timing.restoredMs)}`
+      : '';
   const endless = listEndlessCases(cases);
   const flows = [
     ...(flowCount === 0 ? [] : [`${formatCount(flowCount, 'flow')} at ${formatCount(rate, 'packet')} per second`]),
@@ -104,7 +108,7 @@ export function describeCoverage(
   );
   const sentences = [
     rounds.length > 0 &&
-      `Tried ${formatCount(rounds.length, 'failure')} with ${range} ${most === 1 ? 'seed' : 'seeds'}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}.`,
+      `Tried ${formatCount(rounds.length, 'failure')} with ${range} ${most === 1 ? 'seed' : 'seeds'}. A failure lasts ${formatOutage(timing.holdMs)}, and the recovery is observed for ${formatOutage(timing.recoveryMs)}${earlyEnd}.`,
     extended.length > 0 && `These failures lasted longer, because their failover is slow: ${abbreviate(extended)}.`,
     endless.length > 0 &&
       `${isAudit ? 'The lab did not fail' : 'Neither lab failed'} over within ${formatOutage(endless[0]!.longFailure!.holdMs)} in ${abbreviate(endless.map(({ reviewCase }) => reviewCase.id))}, although other cables lead around the failure.`,

@@ -35,6 +35,8 @@ const QUIET_MS = 3000;
 const FAILURE_START_MS = QUIET_MS + 1500;
 /** Probes need this time after the last window to learn the fate of their packets. It also shows whether an outage continues. */
 const TAIL_MS = 3000;
+/** The engine learns of a lost packet up to this much later, so an outage can start unnoticed before an early end. */
+const RESULT_DELAY_MS = 4000;
 /** The time until a booted router is reachable varies by one or two retransmission intervals of 5 s. */
 const BOOT_RESOLUTION_MS = 4500;
 /** After a long outage, a sender may wait for its next ARP request, which it sends once a second. */
@@ -106,12 +108,20 @@ export class LabExperiment {
         within: toDuration(2 * this.#warmupMs + 120_000),
       },
       timeline: trial === undefined ? [] : [toStep(trial)],
-      recovery: toDuration((trial?.timing.recoveryMs ?? STEADY_MS) + TAIL_MS),
+      recovery: this.#draftRecovery(trial, limits.length === 0),
       settled: [],
       ...(trial && moment === undefined && draftSearch(trial, this.#side, this.#indicators)),
       expect: this.#draftChecks(limits, trial),
       sweep: { seeds: seed },
     };
+  }
+
+  #draftRecovery(trial: FailureTrial | undefined, mayEndEarly: boolean): string | YamlSection {
+    const { recoveryMs = STEADY_MS, restoredMs = STEADY_MS } = trial?.timing ?? {};
+    const longest = toDuration(recoveryMs + TAIL_MS);
+    if (!mayEndEarly || restoredMs >= recoveryMs) return longest;
+    const until = [this.#initialState, ...this.#indicators.map(formatCondition)];
+    return { until, hold: toDuration(restoredMs + RESULT_DELAY_MS), 'at-most': longest };
   }
 
   #draftChecks(limits: readonly ValueLimit[], trial: FailureTrial | undefined): readonly YamlSection[] {
@@ -160,8 +170,10 @@ export class LabExperiment {
     const endMs = end === undefined || isRepeated(trial.failure) ? startMs + trial.timing.holdMs : end / NS_PER_MS;
     const flaw = this.#findFlaw(signals, startMs);
     if (flaw !== undefined) return createUnreadySample(flaw);
-    const outages = this.#readOutages(signals, trial, startMs, endMs);
-    const recoveredMs = endMs + trial.timing.recoveryMs;
+    const hasEndedEarly = run.events.some(({ type }) => type === 'recovered');
+    const lastMs = hasEndedEarly ? signals.times.endNs / NS_PER_MS - RESULT_DELAY_MS : Infinity;
+    const recoveredMs = Math.min(endMs + trial.timing.recoveryMs, lastMs);
+    const outages = this.#readOutages(signals, trial, startMs, endMs, recoveredMs);
     const detail = findStateChange(signals, recoveredMs);
     const leftovers = detail === undefined ? [] : [{ of: NOT_RESTORED, value: 1, detail }];
     return {
@@ -173,13 +185,19 @@ export class LabExperiment {
     };
   }
 
-  #readOutages(signals: SignalLog, trial: FailureTrial, originMs: number, endMs: number): readonly ValueReading[] {
+  #readOutages(
+    signals: SignalLog,
+    trial: FailureTrial,
+    originMs: number,
+    endMs: number,
+    recoveredMs: number,
+  ): readonly ValueReading[] {
     const { failure, timing } = trial;
     const stopped = listStoppedNodes(failure);
     return this.#indicators.flatMap((indicator) => {
       const common = { originMs, readsLongest: readsLongest(trial, indicator) };
       const during = { ...common, phase: 'failure', fromMs: originMs, toMs: endMs } as const;
-      const after = { ...common, phase: 'recovery', fromMs: endMs, toMs: endMs + timing.recoveryMs } as const;
+      const after = { ...common, phase: 'recovery', fromMs: endMs, toMs: recoveredMs } as const;
       if (isRepeated(failure)) {
         // Each repetition has its own repair, so one window covers all of them.
         const longest = readOutage(signals, indicator, { ...after, fromMs: originMs });

@@ -57,7 +57,7 @@ export async function tryLongFailure(
   // One permanent outage decides an audit, so the others need no longer hold.
   if (earlier?.problem !== undefined || (isAudit && known.length > 0)) return undefined;
   const holdMs = Math.max(MIN_LONG_HOLD_MS, LONG_HOLD_FACTOR * trial.timing.holdMs);
-  const long = { ...trial, timing: { ...trial.timing, holdMs } };
+  const long = { ...trial, timing: { ...trial.timing, holdMs, recoveryMs: 0 } };
   const pending = reviewCase.sides.flatMap((side) => {
     const listOpen = (sample: CaseSample): readonly ReviewedValue[] =>
       listOpenOutages(sample, side, setup, trial, reviewCase).filter(

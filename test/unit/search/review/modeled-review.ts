@@ -201,7 +201,8 @@ function simulate(model: LabModel, draft) {
   };
   const plan = { topology: { links: [], nodes: [] }, observers: [], probes: [], steps: [] };
   const { at = '0s', for: hold = '0s' } = draft.timeline?.[0] ?? {};
-  const endNs = (parseMs(at) + parseMs(hold) + parseMs(draft.recovery ?? '0s')) * NS_PER_MS;
+  const endNs = (parseMs(at) + parseMs(hold) + parseMs(draft.recovery?.hold ?? draft.recovery ?? '0s')) * NS_PER_MS;
+  if (draft.recovery?.until) events.push({ t: endNs, type: 'recovered' });
   const signals = createCheckContext({ plan }, [
     ...events.filter(({ t }) => t <= endNs).sort((a, b) => a.t - b.t),
     { t: endNs, type: 'run-ended', reason: 'completed' },

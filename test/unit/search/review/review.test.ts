@@ -739,6 +739,30 @@ describe('an audit of one lab @slow', () => {
     assert.deepEqual(saved.get('failure-1').expect[0].budget, { total: '2250ms' });
   });
 
+  it('ends the recovery of a BGP lab early, and does not take an outage at that end for a permanent one', async () => {
+    const timers = [{ name: 'hold', valueNs: 9e9 }];
+    const signal = (afterS, value) => ({
+      t: (34.5 + afterS) * 1e9,
+      type: 'signal',
+      signal: 'ipv4.reaches["h1","h2"]',
+      value,
+    });
+    const model = {
+      events: [{ t: 0, type: 'routing-timers', node: 'r1', protocol: 'bgp', timers }],
+      lateEvents: (failure) => (failure === CORE ? [signal(17, false), signal(19, true), signal(22, false)] : []),
+    };
+    const options = { kinds: ['black-hole'], holdMs: undefined, moments: 1 };
+    const { report, runs } = await runModeledReview({ new: model }, options);
+    assert.deepEqual(runs.at(-1).draft.recovery, {
+      until: ['state.restored', 'ipv4.reaches["h1","h2"]', 'ipv4.reaches["h2","h1"]'],
+      hold: '24s',
+      'at-most': '73s',
+    });
+    assert.deepEqual([report.outcome, report.failures[0].repairMs], ['pass', 2000]);
+    const chosen = await runModeledReview({ new: model }, { ...options, recoveryMs: 70_000 });
+    assert.equal(chosen.runs.at(-1).draft.recovery, '73s');
+  });
+
   it('does not claim "no outage" for a failure that stops an end of every flow', async () => {
     for (const [lab, expected] of [
       [{}, ['node-stop h1', 'node-stop h2']],
