@@ -145,10 +145,7 @@ export class Review {
       this.crossings.planRounds(this.cases);
       await this.#takePlannedRounds();
       await this.#repeatClosePasses();
-      const findings = this.#assess().filter(({ severity }) => FAILING_SEVERITIES.includes(severity));
-      await Promise.all(
-        findings.map(({ scheduled, evidence }) => this.#checkFromBoot(scheduled, evidence[0]!.sample, 'worse')),
-      );
+      await this.#confirmFindings();
     } else {
       await this.#examine(false);
       this.crossings.planRounds(this.cases);
@@ -162,6 +159,19 @@ export class Review {
 
   #assess(): readonly Assessment[] {
     return assessFailures(this.cases, this.setup!, this.settings.maxOutageMs);
+  }
+
+  /** The runs of one seed start from the same checkpoint, so one of its findings is repeated from boot for all. */
+  async #confirmFindings(): Promise<void> {
+    const findings = this.#assess().filter(({ severity }) => FAILING_SEVERITIES.includes(severity));
+    const checks = [...Map.groupBy(findings, ({ evidence }) => evidence[0]!.sample.seed).values()].map(
+      async (group) => {
+        const [{ scheduled, evidence }] = group as [Assessment];
+        await this.#checkFromBoot(scheduled, evidence[0]!.sample, 'worse');
+        for (const each of group) each.scheduled.bootCheck = scheduled.bootCheck!;
+      },
+    );
+    await Promise.all(checks);
   }
 
   /** Gives more seeds to each failure that is only just within the limit, until the audit fails. */
