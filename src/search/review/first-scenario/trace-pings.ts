@@ -17,8 +17,11 @@ export interface TracedPing extends Ping {
 }
 
 const MAX_LINKS = 40;
-const BASELINE_MS = 60_000;
-const STEP_MS = 4000;
+const RATE = '10/s';
+const BASELINE_MS = 12_000;
+/** A probe gives one round-trip time for each whole second, and a delay of this length contains one of those. */
+const DELAYED_MS = 2000;
+const STEP_MS = DELAYED_MS + 250;
 /** Too short for a routing protocol to react. */
 const DELAY_MS = 30;
 
@@ -38,12 +41,12 @@ export function tracePings(
   const draft = {
     name: 'paths',
     observe: STATE_OBSERVER,
-    probes: Object.fromEntries(pings.map((ping, i) => [`ping${i}`, { icmp: toProbeSettings(ping, '2/s') }])),
+    probes: Object.fromEntries(pings.map((ping, i) => [`ping${i}`, { icmp: toProbeSettings(ping, RATE) }])),
     ready: { that: ['state.known'], hold: toDuration(warmupMs), within: toDuration(2 * warmupMs) },
     timeline: links.map(({ id }, step) => ({
       id: `delay${step}`,
       at: toDuration(getStartMs(step)),
-      for: toDuration(STEP_MS - 250),
+      for: toDuration(DELAYED_MS),
       impair: { link: id, delay: toDuration(DELAY_MS) },
     })),
     recovery: '2s',
@@ -51,10 +54,10 @@ export function tracePings(
   return runner.run('new', draft, ({ signals: { histories } }) =>
     pings.map((ping, i) => {
       const [answered, rtt] = ['answered', 'rtt'].map((signal) => histories.get(`ping${i}.${signal}`));
-      const usual = listValues(rtt, 0, BASELINE_MS - STEP_MS).filter((value) => typeof value === 'number');
+      const usual = listValues(rtt, 0, BASELINE_MS).filter((value) => typeof value === 'number');
       const medianNs = usual.sort((a, b) => a - b)[Math.floor(usual.length / 2)] ?? Infinity;
       const isDelayed = (step: number): boolean =>
-        Number(getSignalValueAt(rtt, (getStartMs(step) + STEP_MS / 2) * NS_PER_MS)) >
+        Number(getSignalValueAt(rtt, (getStartMs(step) + DELAYED_MS) * NS_PER_MS)) >
         medianNs + 0.75 * DELAY_MS * NS_PER_MS;
       const answers = listValues(answered, 0, BASELINE_MS);
       const isAnswered = answers.includes(true);

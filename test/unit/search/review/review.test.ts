@@ -1034,6 +1034,12 @@ describe('an audit of one lab @slow', () => {
     );
   });
 
+  it('repeats one finding from boot for all findings of a seed', async () => {
+    const { report, runs } = await runModeledReview({ new: { outage } }, { moments: 1 });
+    assert.equal(report.headline, 'Found 2 single points of failure.');
+    assert.equal(runs.filter(({ draft }) => draft.startsFromBoot).length, 1);
+  });
+
   it('is inconclusive if a run from boot does not show a single point of failure', async () => {
     const { report } = await runModeledReview({
       new: { outage: only(CORE, (_chance, startsFromBoot) => (startsFromBoot ? 0 : Infinity)) },
