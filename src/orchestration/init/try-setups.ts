@@ -64,10 +64,7 @@ export async function trySetups(
     batch.print(`starting ${subject}`);
     const labKeys = Object.fromEntries(Object.entries(keys).filter(([, value]) => Object.keys(value).length > 0));
     const runner = announceRuns(new ReviewRuns({ batch, target, versions: { new: { file, images, labKeys } } }), batch);
-    const outcome = await surveyLab(runner, 'new', topology, SEED, {
-      keptRunName: `startup-${index + 1}`,
-      isQuick: true,
-    });
+    const outcome = await surveyLab(runner, 'new', topology, SEED, `startup-${index + 1}`);
     const survey = 'reason' in outcome ? outcome.survey : outcome;
     hasAddresses ||= survey !== undefined && hasLinkAddress(survey);
     const leftOut = [...failedScripts].filter((script) => !setup.includes(script));

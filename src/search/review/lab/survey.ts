@@ -77,15 +77,8 @@ export const SURVEY_OBSERVERS = {
 } as const;
 
 /** A lab has settled if nothing changes in the second half of a survey. A slow lab gets a second, longer survey. */
-const SURVEY_MS = [250_000, 1_200_000] as const;
-const QUICK_SURVEY_MS = 30_000;
+const SURVEY_MS = [250_000, 1_200_000];
 const SETTLING_SIGNAL = /^\w+\.(?:state\[|root$|majorities$|primaries$)/u;
-
-export interface SurveyOptions {
-  readonly keptRunName?: string;
-  /** Whether a lab with BFD gets a short survey first. Such a lab is never idle, so each of its seconds is expensive. */
-  readonly isQuick?: boolean;
-}
 
 /** Runs a lab without failures, to learn its addresses, routes and protocols, and how long it takes to start. */
 export async function surveyLab(
@@ -93,15 +86,10 @@ export async function surveyLab(
   side: Side,
   topology: Topology,
   seed: number,
-  { keptRunName = `${side}-startup`, isQuick = false }: SurveyOptions = {},
+  keptRunName = `${side}-startup`,
 ): Promise<LabSurvey | UnreadyLab> {
-  const quick = { until: 'bfd.sessions > 0', hold: `${QUICK_SURVEY_MS}ms`, 'at-most': `${SURVEY_MS[0]}ms` };
-  const attempts = [
-    ...(isQuick && appliesTo(SURVEY_OBSERVERS.bfd, topology) ? [{ durationMs: SURVEY_MS[0], recovery: quick }] : []),
-    ...SURVEY_MS.map((durationMs) => ({ durationMs, recovery: `${durationMs}ms` })),
-  ];
-  for (const { durationMs, recovery } of attempts) {
-    const result = await runner.run(side, draftSurvey(topology, recovery, seed), (run) => {
+  for (const durationMs of SURVEY_MS) {
+    const result = await runner.run(side, draftSurvey(topology, durationMs, seed), (run) => {
       const { verdict } = run.report;
       const reject = (reason: string, isFinding: boolean): UnreadyLab => ({
         reason,
@@ -113,8 +101,6 @@ export async function surveyLab(
       if (verdict.outcome !== 'pass')
         return reject(verdict.judgement, verdict.outcome === 'fail' || hasFailedToStart(run));
       const { lastChange, ...survey } = readSurvey(run, topology);
-      if (run.events.some(({ type }) => type === 'recovered'))
-        return survey.settledMs <= QUICK_SURVEY_MS / 2 && areSessionsUp(run) ? survey : undefined;
       if (survey.settledMs <= durationMs / 2) return survey;
       if (durationMs !== SURVEY_MS.at(-1)) return undefined;
       return reject(`${lastChange} still changed ${formatMs(survey.settledMs)} after the start`, true);
@@ -122,17 +108,6 @@ export async function surveyLab(
     if (result !== undefined) return result;
   }
   throw new RangeError('no survey was run');
-}
-
-/** A session that is down may still come up, and change the routes. The end of the log says which sessions never existed. */
-function areSessionsUp({ events }: ReviewRun): boolean {
-  const histories = buildSignalHistories(events, new Set(SESSIONS.map(({ id }) => id)));
-  return [...histories.values()].every(({ name, values }) => !isSessionDown(name, values.at(-1)));
-}
-
-function isSessionDown(signal: string, value: SignalValue | undefined): boolean {
-  const upStates = SESSIONS.find(({ id }) => signal.startsWith(`${id}.state[`))?.up;
-  return typeof value === 'string' && upStates?.every((state) => state !== value) === true;
 }
 
 /** Returns true if the lab's own programs kept it from starting. Other problems can be those of the machine or of chaos. */
@@ -143,14 +118,14 @@ function hasFailedToStart({ report, events }: ReviewRun): boolean {
   );
 }
 
-function draftSurvey(topology: Topology, recovery: string | YamlSection, seed: number): ScenarioDraft {
+function draftSurvey(topology: Topology, durationMs: number, seed: number): ScenarioDraft {
   const observers = Object.entries(SURVEY_OBSERVERS).filter(([, observer]) => appliesTo(observer, topology));
   // The `routes` observer makes the daemons report their timers. One prefix from one node keeps it cheap.
   const routes = { routes: { nodes: topology.nodes.slice(0, 1).map(({ name }) => name), prefixes: ['192.0.2.1/32'] } };
   return {
     name: 'startup',
     observe: { ...STATE_OBSERVER, ...Object.fromEntries(observers), ...(appliesTo(routes, topology) && { routes }) },
-    recovery,
+    recovery: `${durationMs}ms`,
     sweep: { seeds: seed },
   };
 }
@@ -208,7 +183,10 @@ function listNotices(events: readonly RunEvent[], ignored: readonly IgnoredSetti
 
 /** A session that cannot come up is retried forever. Its moves between states that are not up are therefore no changes. */
 function findLastChangeNs({ name, fromNs, values }: SignalHistory): number {
-  return fromNs.findLast((_, i) => !isSessionDown(name, values[i]) || !isSessionDown(name, values[i - 1])) ?? 0;
+  const upStates = SESSIONS.find(({ id }) => name.startsWith(`${id}.state[`))?.up;
+  const isDown = (value: SignalValue | undefined): boolean =>
+    typeof value === 'string' && upStates?.every((state) => state !== value) === true;
+  return fromNs.findLast((_, i) => !isDown(values[i]) || !isDown(values[i - 1])) ?? 0;
 }
 
 export function replayInventory(events: readonly InventoryEvent[]): Pick<LabSurvey, 'addresses' | 'routes'> {

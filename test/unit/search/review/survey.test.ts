@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { surveyLab } from '../../../../src/search/review/lab/survey.ts';
-import { createTopology } from './modeled-review.ts';
 
 /** Surveys a lab in which one signal takes the values of `start`, and then those of `cycle` every 120 s. */
 function survey(signal, start, cycle) {
@@ -45,26 +44,6 @@ describe('the survey of a lab', () => {
         const { reason, isFinding } = await survey(signal, [null], cycle);
         assert.deepEqual([reason, isFinding], [`${signal} still changed 1080 s after the start`, true]);
       }
-    });
-  }
-
-  for (const [title, state, atS, expected] of [
-    ['is short if all sessions have come up early', 'established', 2, 1],
-    ['is repeated in full if a session is still down', 'active', 2, 2],
-    ['is repeated in full if a session has come up late', 'established', 25, 2],
-  ]) {
-    it(`of chaos init with BFD ${title}`, async () => {
-      const recoveries = [];
-      const run = async (_side, { recovery }, read) => {
-        recoveries.push(recovery);
-        const events = [
-          { type: 'signal', t: atS * 1e9, signal: 'bgp.state["r1","r2"]', value: state },
-          ...(recovery.until === undefined ? [] : [{ type: 'recovered', t: 32e9, since: 2e9 }]),
-        ];
-        return read({ report: { verdict: { outcome: 'pass' }, run: { build: {} } }, events });
-      };
-      await surveyLab({ run }, 'new', createTopology(), 1, { isQuick: true });
-      assert.deepEqual([recoveries[0].hold, recoveries.length], ['30000ms', expected]);
     });
   }
 
