@@ -88,8 +88,10 @@ async function searchTimeline(
     // A review tries such a failure again, for a longer time or without that outage.
     if (context.isReview && search.hasLastingOutage) break;
     const known = index === 0 ? short.getSearch?.(search.outages) : undefined;
+    // If a failure has moved traffic, its repair can interrupt it at some moments only.
+    const isHarmless = context.isReview && searched.length === 0 && !search.hasOutage;
     if (known !== undefined) searched.push({ ...known, name });
-    else if (context.isReview && !search.hasOutage) skipped.push({ name, reason: 'it causes no outage' });
+    else if (isHarmless) skipped.push({ name, reason: 'it causes no outage' });
     else if (!search.isWatched) skipped.push({ name, reason: 'no check or outage measure covers the time after that' });
     else if (!search.canMove) skipped.push({ name, reason: 'a trigger sets the moment' });
     else {

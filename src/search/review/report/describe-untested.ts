@@ -46,7 +46,7 @@ export function describeUntested(
       `The worst moment of ${abbreviate(unconverged)}. The search cannot rule out a longer outage there.`,
     random.length > 0 && `Other patterns of ${formatList(random)} than one random pattern for each seed.`,
     oneWay.length > 0 && `The worst moment of the repair after ${formatList(oneWay)}.`,
-    'Other moments of a failure that cost at most one packet at two moments, or of a repair that did so at one.',
+    'Other moments of a failure that cost at most one packet at two moments, and of its repair if that did so too.',
     unspread.length > 0 && `Every equal path. ${unspread.map(toSentence).join(' ')}`,
     dead.length > 0 && `Problems that exist even without a failure: ${abbreviate(dead)}.`,
     describeOmitted(setup),
