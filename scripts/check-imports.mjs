@@ -15,7 +15,7 @@ const GROUPS = {
   base: 'collections text errors net linux!',
   model: 'signal topology desired-state events service',
   input: 'scenario clab compose netlab',
-  lab: 'wire! database undo! image! drivers!',
+  lab: 'database undo! wire! image! drivers!',
   plugins: 'ledger observe probe fault',
   experiment: 'secrets plan run-file engine! kernel!',
   results: 'check report history capture',

@@ -36,6 +36,7 @@ const SAMPLED_FILES = [
   ['lab/probe/custom-clients/redis', seeds(20)],
   ['lab/run/vrrp-loss', { CHAOS_TEST_LOSS_PERCENTS: '30,70' }],
   ['lab/wire/send-chain', { CHAOS_TEST_INSTANTS: '25' }],
+  ['lab/machine/attached/attach', seeds(30), 'after a kill of'],
   ['lab/cli/interrupt', KILLS],
   ['lab/kernel/leftovers', KILLS],
   ['lab/undo/killed-outside-sandbox', KILLS],

@@ -54,7 +54,8 @@ export function defineFaultTests(kind: FaultKind<unknown>): void {
 
     it('declares on which vendor nodes it works', () => {
       assert.ok(kind.vendorSupport !== undefined, 'add vendorSupport');
-      assert.ok(kind.dropsCarrier !== true || kind.vendorSupport !== 'all', 'a VM does not see its carrier drop');
+      const changesInterface = kind.scope === 'node' && kind.targetType === 'ends';
+      assert.ok(!changesInterface || kind.vendorSupport !== 'all', 'a VM does not see the interfaces of its container');
     });
 
     it('has an example with a target', () => {

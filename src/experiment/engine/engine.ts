@@ -39,7 +39,7 @@ import {
 } from './lab-lifecycle.ts';
 import { NodeFaultInjector } from './node-fault-injector.ts';
 import { PaceMonitor } from './pace-monitor.ts';
-import { getFaultEnvironment } from './fault-environment.ts';
+import { getFaultEnvironment, getFaultScope } from './fault-environment.ts';
 import { ProgramWatch } from './programs/program-watch.ts';
 import { TimelinePlayer } from './timeline/timeline-player.ts';
 import { WatchManager } from './watch-manager.ts';
@@ -271,6 +271,7 @@ async function setUp(run: EngineRun, assertions: AssertionCollector | undefined)
     signal: abortController.signal,
     ...(setup.kernel === 'host' && getFaultEnvironment(setup.timeline.steps)),
     ...(setup.clock === 'warp' && { getStartOffsetMs: (node) => getStartOffsetMs(plan.seed, node) }),
+    ...(topology.attached && { faultScope: getFaultScope(setup.timeline.steps) }),
     blockDiskNodes: setup.blockDiskNodes,
     observedOutputNodes: listNodesWithObservedOutput(plan),
     ...locateImageLayers(setup.images, process.env['CHAOS_LAYERS']),

@@ -82,6 +82,7 @@ export async function startLabWithDriver(
     topology: lab.topology,
     node: (name) => lab.node(name),
     ...(topology.setup && { waitUntilConfigured: () => setup.waitUntilConfigured() }),
+    ...(lab.waitUntilConfigured && { waitUntilConfigured: async () => lab.waitUntilConfigured?.() }),
     // Close the simulated power switches first. Otherwise cluster nodes that are still running would fence (power off)
     // the nodes that have already stopped.
     async stop() {

@@ -4,7 +4,7 @@ import type { Environment } from '../../base/linux/process/environment.ts';
 import type { ProcessInfo } from '../../base/linux/process/processes.ts';
 import type { LabEvent, NodeInitExit, NodeLevel } from '../../model/events/lab-events.ts';
 import type { LinkNamespace } from '../wire/link-namespace.ts';
-import type { ContainerRef, UndoAction } from '../undo/undo-action.ts';
+import type { ContainerBoot, ContainerRef, UndoAction } from '../undo/undo-action.ts';
 import type { Ext4Volume } from '../../base/linux/block/ext4-volume.ts';
 import type { LabImages } from '../../model/topology/image-manifest.ts';
 import type { ServiceWarning } from '../../model/service/log-warnings.ts';
@@ -59,10 +59,20 @@ export interface LabContext {
   readonly getStartOffsetMs?: (node: string) => number;
   /** The nodes whose disks must be block devices, because a fault drops their unsynced data. */
   readonly blockDiskNodes?: readonly string[] | undefined;
+  /** What the run's faults may do. An existing lab must be prepared for it. */
+  readonly faultScope?: FaultScope;
   /** The nodes whose daemons must not truncate their logs, because an observer reads them. */
   readonly observedOutputNodes?: readonly string[];
   /** Returns the additional environment variables that a daemon needs for one of the run's faults. */
   extraEnvironment?(node: string, service: string): Readonly<Record<string, string>>;
+}
+
+export interface FaultScope {
+  /** The links that may lose their carrier. */
+  readonly carrierLinks: readonly string[];
+  /** The nodes that may be powered off. */
+  readonly stoppedNodes: readonly string[];
+  readonly hasStorm: boolean;
 }
 
 /** Refuses and reports attempts to set the machine's clock. */
@@ -83,7 +93,10 @@ export interface AvailableImages extends LabImages {
 export interface StartedLab {
   readonly topology: Topology;
   node(name: string): StartedNode;
-  /** Resolves when the commands of the setup scripts have been repeated in every node that has booted again. */
+  /**
+   * Resolves when every node that has booted again is complete: the commands of the setup scripts have been repeated in
+   * it, or it has passed its health check in an existing lab.
+   */
   waitUntilConfigured?(): Promise<unknown>;
   stop(): Promise<void>;
 }
@@ -213,6 +226,8 @@ export interface NodeService {
  */
 export interface NodePower {
   readonly isOn: boolean;
+  /** Set if another process can power the node on. */
+  readonly boot?: ContainerBoot;
   turnOff(): Promise<void>;
   /** Resolves when the node's daemons are ready. */
   turnOn(): Promise<void>;

@@ -2,8 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type Dockerode from 'dockerode';
-import { withFile } from '../../base/linux/fs/with-file.ts';
-import { inNetns } from '../../base/linux/syscall/namespaces.ts';
+import { inNetnsOf } from './network.ts';
 import { withSystemPath } from '../../base/linux/paths/system-path.ts';
 import { createDockerClient, nullIfGone, removeLabeledContainers } from './docker.ts';
 import type { UndoActionOf } from './undo-action.ts';
@@ -27,7 +26,7 @@ interface HostInterface {
 
 /** Runs `body` synchronously in the host's network namespace. The engine has its own, but its parent does not. */
 export function inParentNetns<T>(body: () => T): T {
-  return withFile(`/proc/${process.ppid}/ns/net`, 'r', (fd) => inNetns(fd, body));
+  return inNetnsOf(process.ppid, body);
 }
 
 export function runIp(...args: readonly string[]): string {

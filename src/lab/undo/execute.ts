@@ -1,4 +1,7 @@
 import { removeCgroup } from '../../base/linux/process/cgroups.ts';
+import { bootContainer } from './container-boot.ts';
+import { ParkingNamespace } from './parking-namespace.ts';
+import { setVmCarrier } from './qemu-monitor.ts';
 import { destroyLab } from './destroy-lab.ts';
 import { restoreContainerState, removeContainers, removeDirectories } from './docker.ts';
 import { restoreFile, restoreTmpfsSize, runUndoCommand } from './node-actions.ts';
@@ -46,7 +49,14 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
     case 'start-service':
       return requireEngine(context, action).startService(action.node, action.service);
     case 'turn-on':
-      return requireEngine(context, action).turnOn(action.node);
+      return action.boot === undefined || context.engine !== null
+        ? requireEngine(context, action).turnOn(action.node)
+        : bootContainer(action.boot, new ParkingNamespace(action.boot.name, process.pid));
+    case 'vm-link-up':
+      return withNode(action.node, context, async (node) => {
+        await setVmCarrier(node, action.tap, true);
+        return `${node.name}: the VM's port behind ${action.tap} has carrier`;
+      });
     case 'container':
       return restoreContainerState(action);
     case 'remove-containers':

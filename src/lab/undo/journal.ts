@@ -2,7 +2,7 @@ import { errorMessage } from '../../base/errors/chaos-error.ts';
 import type { UndoAction } from './undo-action.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
 import { isRestartAction } from './restart-tracker.ts';
-import { UndoTimeoutError, withUndoTimeout } from './undo-timeout.ts';
+import { getUndoTimeoutMs, UndoTimeoutError, withUndoTimeout } from './undo-timeout.ts';
 
 /**
  * How long an undo waits for a change that is still being applied. The runner gives an interrupted run 20 s to end, so
@@ -147,7 +147,10 @@ export class UndoJournal {
       // If this is the last entry of a step, a later reader cannot know how far the undo got.
       this.#write(pending, 'undoing');
       try {
-        const message = await withUndoTimeout(() => this.#undoStep(pending.step), this.#stepTimeoutMs);
+        const message = await withUndoTimeout(
+          () => this.#undoStep(pending.step),
+          this.#stepTimeoutMs ?? getUndoTimeoutMs(pending.step.undo),
+        );
         if (message !== '') messages.push(message);
         this.#pendingSteps = this.#pendingSteps.filter((each) => each !== pending);
         this.#write(pending, 'undone');

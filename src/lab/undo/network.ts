@@ -4,6 +4,8 @@ import { NftError, Nftables } from '../../base/linux/nftables/nftables.ts';
 import { deletePassFilter } from '../../base/linux/rtnetlink/ingress-filter.ts';
 import { deleteQdisc } from '../../base/linux/rtnetlink/qdisc.ts';
 import { setLinkUp, setQueueLength, listLinks } from '../../base/linux/rtnetlink/link.ts';
+import { withFile } from '../../base/linux/fs/with-file.ts';
+import { inNetns } from '../../base/linux/syscall/namespaces.ts';
 import { restoreNetwork } from './network-state/restore.ts';
 import type { UndoActionOf } from './undo-action.ts';
 import type { UndoNode } from './undo-context.ts';
@@ -11,6 +13,11 @@ import type { UndoNode } from './undo-context.ts';
 const MAX_SHOWN_REPAIRS = 10;
 
 type NodeNetworkAccess = Pick<UndoNode, 'name' | 'inNet'>;
+
+/** Runs `body` synchronously in the network namespace of a process. */
+export function inNetnsOf<T>(pid: number, body: () => T): T {
+  return withFile(`/proc/${pid}/ns/net`, 'r', (fd) => inNetns(fd, body));
+}
 
 /** Runs `body` synchronously with an rtnetlink socket in a node's network namespace. */
 export function withNodeNetlink<T>(node: NodeNetworkAccess, body: (socket: NetlinkSocket) => T): T {

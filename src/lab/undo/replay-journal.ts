@@ -9,7 +9,7 @@ import { parseRemainingSteps, type RemainingUndoStep } from './remaining-steps.t
 import { RestartTracker } from './restart-tracker.ts';
 import type { UndoAction } from './undo-action.ts';
 import type { UndoContext } from './undo-context.ts';
-import { UNDO_STEP_TIMEOUT_MS, withUndoTimeout } from './undo-timeout.ts';
+import { getUndoTimeoutMs, withUndoTimeout } from './undo-timeout.ts';
 
 /** Steps that remain after this time are left for `chaos cleanup`. */
 const TOTAL_TIMEOUT_MS = 5 * 60_000;
@@ -47,7 +47,7 @@ export async function replayJournal(path: string, options: JournalReplayOptions 
       const writeEntry = (state: JournalEntry['state'], message?: string): void => {
         file.write({ id, owner, state, about, ...(message !== undefined && { message }) });
       };
-      const timeoutMs = Math.min(options.stepTimeoutMs ?? UNDO_STEP_TIMEOUT_MS, deadlineMs - performance.now());
+      const timeoutMs = Math.min(options.stepTimeoutMs ?? getUndoTimeoutMs(undo), deadlineMs - performance.now());
       try {
         if (timeoutMs <= 0) throw new Error('skipped because the cleanup ran out of time');
         writeEntry('undoing');

@@ -142,6 +142,8 @@ export class RestartTracker {
       case 'start-service':
         return [toRestartedDaemon(action.node, action.service)];
       case 'turn-on':
+        // The programs of an existing lab are compared with its earlier state instead.
+        if (action.boot !== undefined) return [];
         return (engine?.listDaemons(action.node) ?? []).map((service) => {
           const daemon = toRestartedDaemon(action.node, service);
           // A setup script may replace a daemon after the boot, for example with `frrinit.sh restart`.

@@ -23,6 +23,7 @@ export type UndoAction =
   | StartServiceAction
   | StartProgramsAction
   | PowerOnAction
+  | RestoreVmLinkAction
   | RestoreContainerAction
   | RemoveContainersAction
   | DestroyLabAction
@@ -185,6 +186,8 @@ export interface SavedNetwork {
   readonly withoutConnectedRoute?: readonly { readonly index: number; readonly prefix: string }[];
   /** CLOCK_MONOTONIC time, from which lifetimes count. */
   readonly savedAtMs?: number;
+  /** Set if a saved route replaces another route with the same destination and metric. */
+  readonly replacesRoutes?: true;
 }
 
 /** Brings up an interface. In the journals of earlier releases, it also has the configuration to restore. */
@@ -268,10 +271,34 @@ export interface ProgramRef {
   readonly directory: string;
 }
 
-/** Powers on a node. Only the engine can do this, because it holds the node's link interfaces while the node is off. */
+/** Powers on a node. Without `boot`, only the engine can do this, because it holds the node's link interfaces. */
 interface PowerOnAction {
   readonly do: 'turn-on';
   readonly node: string;
+  readonly boot?: ContainerBoot;
+}
+
+/** The data with which any process can boot a container of an existing lab again. */
+export interface ContainerBoot {
+  readonly node: string;
+  readonly container: ContainerRef;
+  /** The container's name, such as 'clab-ring-r1'. */
+  readonly name: string;
+  /** The interfaces that containerlab has added. They would be deleted with the container's network namespace. */
+  readonly interfaces: readonly string[];
+  /** The addresses that Docker has chosen, by the name of the network. */
+  readonly management: Readonly<Record<string, { readonly IPv4Address: string; readonly IPv6Address: string }>>;
+  /** The node's `exec` lines. */
+  readonly exec: readonly (readonly string[])[];
+  /** The addresses and routes that the node's own startup does not add. */
+  readonly network?: SavedNetwork;
+}
+
+/** Gives the port of a VM its carrier back. */
+interface RestoreVmLinkAction {
+  readonly do: 'vm-link-up';
+  readonly node: NodeRef;
+  readonly tap: string;
 }
 
 /** Starts or unpauses a container through Docker. */

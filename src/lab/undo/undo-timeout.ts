@@ -1,5 +1,13 @@
+import type { UndoAction } from './undo-action.ts';
+
 /** A slower undo step is abandoned, so that the remaining steps can run. */
 export const UNDO_STEP_TIMEOUT_MS = 20_000;
+/** The `exec` lines of a node often wait for its daemons. */
+const CONTAINER_BOOT_TIMEOUT_MS = 180_000;
+
+export function getUndoTimeoutMs(action: UndoAction): number {
+  return action.do === 'turn-on' && action.boot !== undefined ? CONTAINER_BOOT_TIMEOUT_MS : UNDO_STEP_TIMEOUT_MS;
+}
 
 /** An undo step timed out. If it finishes later, its result is ignored. */
 export class UndoTimeoutError extends Error {

@@ -30,11 +30,14 @@ export interface LinkNamespace {
    * up.
    */
   addWires(wires: readonly WireSpec[]): Promise<void>;
-  /** Replaces a node's link interfaces with new ones in its new namespace, which must be watched. Faults stay active. */
+  /**
+   * Replaces a node's link interfaces with new ones in its new namespace, which must be watched. Faults stay active.
+   * The interfaces of direct wires must already be in that namespace.
+   */
   replaceInterfaces(node: string, netnsFd: number): Promise<void>;
   /**
    * Takes a dead node's links down, or brings them back up. chaos holds the node's namespace open, so its peers would
-   * otherwise still see carrier.
+   * otherwise still see carrier. The direct wires of a dead node are left alone until `replaceInterfaces`.
    */
   setNodeAlive(node: string, alive: boolean): void;
   /**
@@ -143,6 +146,8 @@ export interface WireSpec {
    * created. Faults apply in the sending node, with a separate nftables table and, while needed, a qdisc tree.
    */
   readonly isDirect?: true;
+  /** The end of a direct wire that goes down for a carrier loss. Default: `a`. */
+  readonly shutdownSide?: 'a' | 'b';
   readonly a: WireEndSpec;
   readonly b: WireEndSpec;
 }
@@ -278,6 +283,8 @@ export type LinkNamespaceReport =
       readonly readBacks: readonly (WireDirection & { readonly readBack: string })[];
     }
   | VerificationReport
+  /** A fault has removed or restored the carrier of a direct wire. */
+  | { readonly type: 'carrier'; readonly link: string; readonly isLost: boolean }
   | ({ readonly type: 'routes' } & RoutesReport)
   | NetlinkReport
   /** A control frame, captured as it entered a wire ('in', before any fault) or left it ('out'). */
@@ -442,6 +449,8 @@ export interface VerificationReport extends WireDirection {
   readonly misdirected?: number;
   /** In an existing lab, the frames that the node sent around the fault's rules or qdiscs. */
   readonly bypassed?: number;
+  /** In an existing lab, true if the link had carrier at some time during a carrier loss. */
+  readonly raised?: true;
   /** For a fault that sends frames, the frames that were due but were not sent. */
   readonly unsent?: number;
   /** True for the interim counts of a kept fault, taken when its step ends. */

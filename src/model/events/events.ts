@@ -112,6 +112,8 @@ const faultVerificationEventSchema = z.object({
   misdirected: number.exactOptional(),
   /** In an existing lab: the frames that the node sent around the fault's rules or qdiscs. Absent if there were none. */
   bypassed: number.exactOptional(),
+  /** In an existing lab: set if the link had carrier at some time during a carrier loss. */
+  raised: z.literal(true).exactOptional(),
   /** For a fault that sends frames: the frames that were due but were not sent. Earlier releases did not record it. */
   unsent: number.exactOptional(),
   /** For a partition: why a node on no side may have carried packets across, such as 'hub has an IPsec tunnel'. */

@@ -129,6 +129,8 @@ export interface AttachedNode {
   readonly programs: readonly string[];
   /** Set for a node with `network-mode: host`. */
   readonly hasHostNetwork?: true;
+  /** Why the container cannot be stopped and started again, such as 'it has auto-remove'. */
+  readonly stopProblem?: string;
   /** The kernel's names of the link interfaces that the lab file names by an alias. */
   readonly devices?: Readonly<Record<string, string>>;
   /** The tap devices of a VM whose frames tc redirects to a link interface, by the kernel's name of that interface. */
@@ -142,10 +144,10 @@ export interface AttachedNode {
 export interface EndpointFaultRestriction {
   readonly end: string;
   /**
-   * The faults that are unavailable for outgoing traffic: `all` faults, or only those that need a qdisc (`queue`), such
-   * as delay and rate limits.
+   * The faults that are unavailable: `all` faults on outgoing traffic, only those that need a qdisc (`queue`), such as
+   * delay and rate limits, or those that remove the `carrier`.
    */
-  readonly bars: 'all' | 'queue';
+  readonly bars: 'all' | 'queue' | 'carrier';
   readonly why: string;
 }
 

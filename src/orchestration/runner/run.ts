@@ -209,6 +209,9 @@ export async function resolveRunSetup(request: RunRequest, caller: Caller): Prom
     }
     const { checkDeployment } = await import('./docker/check-deployment.ts');
     await checkDeployment(attached.lab, attached.deploy, caller);
+  } else if (attached !== undefined && !noFaults) {
+    const { checkNodeStops } = await import('./attached/check-node-stops.ts');
+    await checkNodeStops(plan, attached, caller.log);
   }
   const placement = await choosePlacement(plan, request.place, noFaults, environment);
   if (request.searchesWorstCase) checkWorstCase({ plan, noFaults, ...placement });

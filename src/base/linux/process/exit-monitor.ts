@@ -1,11 +1,9 @@
 import { closeSync } from 'node:fs';
-import { libcUnchecked, libcPidfd } from '../syscall/libc.ts';
+import { libcUnchecked, libcPidfd, SYS_PIDFD } from '../syscall/libc.ts';
 import { readProcFile, splitStatFields } from './process-details.ts';
 import { isAlive, readProcess, type ProcessInfo } from './processes.ts';
 import { decodeWaitStatus, type ProcessExitStatus } from './vfork.ts';
 
-/** The system call number of pidfd_open(2), which is the same on x86-64 and arm64. */
-const SYS_PIDFD_OPEN = 434;
 /** From linux/pidfd.h. Linux 6.15 added the exit status. */
 const PIDFD_GET_INFO = 0xc040ff0b;
 const PIDFD_INFO_EXIT = 8;
@@ -34,7 +32,7 @@ export class ExitMonitor<T extends { readonly process: ProcessInfo }> {
 
   add(subject: T): void {
     const hasCapacity = this.#pidfds.size < MAX_DESCRIPTORS;
-    const fd = hasCapacity ? libcPidfd.open(SYS_PIDFD_OPEN, subject.process.pid, 0) : -1;
+    const fd = hasCapacity ? libcPidfd.open(SYS_PIDFD.OPEN, subject.process.pid, 0) : -1;
     if (fd < 0) this.#withoutPidfd.add(subject);
     else this.#pidfds.set(subject, fd);
   }

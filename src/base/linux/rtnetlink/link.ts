@@ -39,6 +39,7 @@ export const IFLA = {
   GSO_MAX_SEGS: 40,
   XDP: 43,
   TARGET_NETNSID: 46,
+  CARRIER_UP_COUNT: 47,
   NEW_IFINDEX: 49,
   PROP_LIST: 52,
 } as const;
@@ -357,6 +358,15 @@ export function readSentFrames(socket: NetlinkSocket, index: number): number {
   const decode = ({ body }: NetlinkMessage): number =>
     Number(decodeAttributes(body, 16).get(IFLA.STATS64)?.readBigUInt64LE(8) ?? 0);
   return socket.get([request], decode)[0] ?? 0;
+}
+
+/** Returns the state of an interface, and how often it has gained carrier since it was created. */
+export function readCarrier(socket: NetlinkSocket, index: number): LinkMessage & { readonly upCount: number } {
+  const [state] = socket.get([getLink(index, undefined, `interface ${index}`)], (message) => ({
+    ...decodeLink(message),
+    upCount: decodeAttributes(message.body, 16).get(IFLA.CARRIER_UP_COUNT)?.readUInt32LE(0) ?? 0,
+  }));
+  return state!;
 }
 
 /** A bridge reports the state in IFLA_PROTINFO. The port itself reports it in IFLA_INFO_SLAVE_DATA. */

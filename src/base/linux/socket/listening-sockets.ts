@@ -14,7 +14,8 @@ export interface UnixListener {
   readonly inode: string;
 }
 
-/** TCP_LISTEN in include/net/tcp_states.h. */
+/** From include/net/tcp_states.h. */
+const TCP_ESTABLISHED_STATE = '01';
 const TCP_LISTEN_STATE = '0A';
 /** The flag `__SO_ACCEPTCON` in include/uapi/linux/net.h. */
 const SO_ACCEPTCON = 0x10000;
@@ -49,6 +50,21 @@ export function parseUnixListeners(table: string): readonly UnixListener[] {
 
 /** Returns the inodes of the sockets that a process has open. */
 export function listSocketInodes(pid: number): readonly string[] {
-  const fds = readOrDefault([], () => readdirSync(`/proc/${pid}/fd`));
-  return fds.flatMap((fd) => /^socket:\[(\d+)\]$/u.exec(readProcLink(pid, `fd/${fd}`))?.[1] ?? []);
+  return listOpenSockets(pid).map(({ inode }) => inode);
+}
+
+export function listOpenSockets(pid: number): readonly { readonly fd: number; readonly inode: string }[] {
+  return readOrDefault([], () => readdirSync(`/proc/${pid}/fd`)).flatMap((fd) => {
+    const inode = /^socket:\[(\d+)\]$/u.exec(readProcLink(pid, `fd/${fd}`))?.[1];
+    return inode === undefined ? [] : { fd: Number(fd), inode };
+  });
+}
+
+/** Returns the inodes of the TCP sockets that are connected to a port, in the network namespace of a process. */
+export function listTcpClients(pid: number, port: number): readonly string[] {
+  const lines = ['tcp', 'tcp6'].flatMap((name) => readProcFile(pid, `net/${name}`).split('\n'));
+  return lines.flatMap((line) => {
+    const [, , remote = '', state, , , , , , inode = ''] = line.trim().split(/\s+/u);
+    return state === TCP_ESTABLISHED_STATE && parseInt(remote.split(':')[1] ?? '', 16) === port ? inode : [];
+  });
 }

@@ -211,10 +211,16 @@ export const libcAttributes = {
   lremovexattr: declareUnchecked<[path: string, name: string]>('int lremovexattr(const char *p, const char *a)'),
 } as const;
 
-/** Bindings for pidfd_open(2) and its ioctl. Both return -1 on a kernel that lacks them. */
+/** The numbers of pidfd_open(2) and pidfd_getfd(2), which are the same on x86-64 and arm64. */
+export const SYS_PIDFD = { OPEN: 434, GETFD: 438 } as const;
+
+/** Bindings for pidfds. They return -1 on a kernel that lacks them. */
 export const libcPidfd = {
   open: declareUnchecked<[systemCall: number, pid: number, flags: number]>(
     'long syscall(long n, long pid, long flags)',
+  ),
+  getfd: declareUnchecked<[systemCall: number, pidfd: number, fd: number, flags: number]>(
+    'long syscall(long n, long pidfd, long fd, long flags)',
   ),
   ioctl: declareUnchecked<[fd: number, request: number, data: Uint8Array]>(
     'int ioctl(int fd, unsigned long r, void *d)',

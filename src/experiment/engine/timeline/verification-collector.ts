@@ -112,6 +112,7 @@ export class VerificationCollector {
         routed: report.routed,
         misdirected: report.misdirected,
         bypassed: report.bypassed,
+        raised: report.raised,
         unsent: report.unsent,
         netem: report.netem,
         relay: this.#relays.getFinding(fault),

@@ -52,7 +52,8 @@ function planConvergenceMeasure(
       [...path, 'convergence'],
       `cannot measure convergence with '${id}': it does not report a path or routes`,
       {
-        expected: "the name of a probe of kind 'path' or 'prefixes', or of an observer of kind 'routes'",
+        expected:
+          "the name of a probe with 'flows' or of kind 'path' or 'prefixes', or of an observer of kind 'routes'",
         near: suggestName(id, [...signalByOwner.keys()]),
       },
     );

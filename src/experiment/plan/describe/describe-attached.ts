@@ -8,6 +8,12 @@ const GENERAL_LIMITATIONS: readonly string[] = [
   'nodes are changed one by one, so a fault on several links is not atomic; delay, jitter and rate are read back from the qdisc, not measured from packets',
 ];
 
+const UNSUPPORTED_FAULTS = {
+  all: 'faults',
+  queue: 'delay, jitter and rate',
+  carrier: 'carrier-loss and a node-stop of the peer',
+} as const;
+
 /** Returns the notices to show before faults are injected into an existing lab. A lab that chaos starts has none. */
 export function describeAttachedLab({ attached }: Pick<Topology, 'attached'>): readonly string[] {
   if (attached === undefined) return [];
@@ -28,8 +34,7 @@ export function describeDeployment({ lab }: AttachedLab): string {
 function describeLabLimitations({ limits }: AttachedLab): readonly string[] {
   const endpointsByMessage = new Map<string, string[]>();
   for (const { end, bars, why: reason } of limits) {
-    const unsupported = bars === 'all' ? 'faults' : 'delay, jitter and rate';
-    appendTo(endpointsByMessage, `${unsupported} are not supported: ${reason}`, end);
+    appendTo(endpointsByMessage, `${UNSUPPORTED_FAULTS[bars]} are not supported: ${reason}`, end);
   }
   return [...endpointsByMessage].map(([message, names]) => `${names.join(', ')}: ${message}`);
 }

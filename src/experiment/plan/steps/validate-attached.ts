@@ -1,5 +1,6 @@
 import { formatFaultName } from '../../../plugins/fault/fault-name.ts';
 import type { FaultKind } from '../../../plugins/fault/fault.ts';
+import type { NodeStopParams } from '../../../plugins/fault/node-stop/node-stop.ts';
 import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
 import { endpointName, type AttachedLab, type Topology } from '../../../model/topology/topology.ts';
 import { hasQdiscImpairment } from '../../../model/desired-state/compose.ts';
@@ -8,17 +9,6 @@ import type { PlannedStep } from '../plan.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { listPossibleFaults } from '../target/resolve-roles.ts';
 import { findVendorProblems } from './vendor-faults.ts';
-
-/**
- * The kinds of link effect that are impossible in an existing lab, whose links connect the nodes directly, with the
- * reasons.
- */
-const UNSUPPORTED_REASONS: Readonly<Partial<Record<DesiredEffect['kind'], string>>> = {
-  carrier:
-    'is not supported: chaos cannot remove the carrier from outside a node, because this link connects two nodes directly (use admin-down instead)',
-  send: 'is not supported: chaos cannot inject packets into the links of an existing lab',
-  join: 'is not supported: chaos cannot join the links of an existing lab',
-};
 
 /** The driver, kernel and clock of every run on an existing lab. */
 const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' } as const;
@@ -69,9 +59,55 @@ function findUnsupportedReasons(
     ...(kindReason === null ? [] : [kindReason]),
     ...missingNodes,
     ...(kind.scope === 'node' && fault.kind !== 'exec' ? findHostNetworkProblems(nodes, attached) : []),
+    ...(fault.kind === 'node-stop' ? nodes.flatMap((node) => findStopProblems(node, fault, topology, attached)) : []),
     ...desiredEffects.flatMap(
-      (desired) => UNSUPPORTED_REASONS[desired.kind] ?? findLinkLimitation(desired, topology, attached) ?? [],
+      (desired) =>
+        findEffectProblem(desired, desiredEffects, attached) ?? findLinkLimitation(desired, topology, attached) ?? [],
     ),
+  ];
+}
+
+/** The links of an existing lab connect the nodes directly, which rules out some effects. */
+function findEffectProblem(
+  desired: DesiredEffect,
+  all: readonly DesiredEffect[],
+  { limits }: AttachedLab,
+): string | undefined {
+  if (desired.kind === 'join') return 'is not supported: chaos cannot join the links of an existing lab';
+  if (desired.kind === 'carrier' && all.filter(({ link }) => link === desired.link).length === 1) {
+    return `cannot affect only one end, because the ends of a veth pair share their carrier (use link: ${desired.link})`;
+  }
+  if (desired.kind !== 'send') return undefined;
+  if (desired.mostAmplified === null)
+    return 'is not supported: chaos cannot inject packets into the links of an existing lab';
+  const exit = limits.find(({ bars }) => bars === 'all');
+  return exit && `could leave the lab at ${exit.end}: ${exit.why}`;
+}
+
+function findStopProblems(
+  node: string,
+  { params }: PlannedFault,
+  topology: Topology,
+  attached: AttachedLab,
+): readonly string[] {
+  const { stopProblem } = attached.nodes.find(({ name }) => name === node) ?? {};
+  const peers = topology.links
+    .flatMap(({ a, b }) => (a.node === node ? b : b.node === node ? a : []))
+    .map(endpointName);
+  const vm = attached.limits.find(({ end, bars }) => bars === 'carrier' && peers.includes(end));
+  // A lab that the run deploys has no configuration that somebody could miss.
+  const mayLoseConfiguration =
+    attached.deploy === undefined &&
+    (params as NodeStopParams).unsaved === undefined &&
+    topology.nodes.some(({ name, vendor }) => name === node && vendor !== undefined);
+  return [
+    ...(stopProblem === undefined ? [] : [`cannot stop '${node}': ${stopProblem} (use node-pause instead)`]),
+    ...(vm === undefined ? [] : [`cannot stop '${node}': ${vm.why} (use node-pause instead)`]),
+    ...(mayLoseConfiguration
+      ? [
+          `would lose any unsaved configuration of the vendor node '${node}' (run containerlab save, and add 'unsaved: lose')`,
+        ]
+      : []),
   ];
 }
 
@@ -90,7 +126,8 @@ function findLinkLimitation(desired: DesiredEffect, topology: Topology, attached
   if (link === undefined) return undefined;
   const end = endpointName(desired.direction === 'a>b' ? link.a : link.b);
   const needsQueue = desired.kind === 'impair' && hasQdiscImpairment(desired.impairment);
-  const limit = attached.limits.find((item) => item.end === end && (item.bars === 'all' || needsQueue));
+  const barred = ['all', ...(needsQueue ? ['queue'] : []), desired.kind];
+  const limit = attached.limits.find((item) => item.end === end && barred.includes(item.bars));
   if (limit === undefined) return undefined;
   return limit.bars === 'queue'
     ? `needs a qdisc on ${end} (link ${link.id}): ${limit.why}`

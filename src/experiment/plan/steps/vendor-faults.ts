@@ -22,7 +22,7 @@ export function findVendorProblems(
     }
     if (vendor === 'container') return [];
     return dropsCarrier === true
-      ? `would not reach '${name}', because a VM does not see its carrier drop (use black-hole instead)`
+      ? `would not reach '${name}', because a VM does not see the interfaces of its container (use carrier-loss instead)`
       : `would act on the container '${name}', not on the VM in it (use node-pause, or exec to run the vendor's CLI)`;
   });
 }

@@ -4,9 +4,18 @@ import { omitUndefined } from '../../../base/collections/omit-undefined.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { processesSharingNetns } from '../../../base/linux/process/processes.ts';
 import { KINDS_WITHOUT_CONTAINER } from '../../../input/clab/nodes/node-kinds.ts';
-import type { AttachedLab, Topology, TopologyNode } from '../../../model/topology/topology.ts';
+import {
+  endpointName,
+  getDeviceName,
+  listEndpoints,
+  type AttachedLab,
+  type EndpointFaultRestriction,
+  type Topology,
+  type TopologyNode,
+} from '../../../model/topology/topology.ts';
+import { findVmPort } from '../../undo/qemu-monitor.ts';
 import { RECONFIGURE_WARNING, type LabContainer } from './find-lab-containers.ts';
-import { inspectLinks } from './inspect-links.ts';
+import { inspectLinks, type NodePids } from './inspect-links.ts';
 
 /** A lab that containerlab has deployed, with the Docker connection to reach it. */
 export interface RunningLab {
@@ -39,23 +48,27 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     );
   }
   const pids = new Map<string, number>();
-  const onHostNetwork = new Set<string>();
+  const settings = new Map<string, Docker.HostConfig>();
   for (const { id, node } of containers) {
     if (!topology.nodes.some(({ name }) => name === node)) continue;
     const { State, HostConfig } = await docker.getContainer(id).inspect();
     pids.set(node, State.Pid);
-    if (HostConfig.NetworkMode === 'host') onHostNetwork.add(node);
+    settings.set(node, HostConfig);
   }
   const { limits, datapaths } = inspectLinks(topology, pids);
   const nodes = [...pids].map(([name, pid]) => ({
-    ...omitUndefined({ devices: datapaths.get(name)?.devices, taps: datapaths.get(name)?.taps }),
+    ...omitUndefined({
+      devices: datapaths.get(name)?.devices,
+      taps: datapaths.get(name)?.taps,
+      stopProblem: findStopProblem(name, settings, containers),
+    }),
     name,
     container: byNode.get(name)?.id ?? '',
     programs: unique(processesSharingNetns(pid).map(({ command }) => command)).sort(),
-    ...(onHostNetwork.has(name) && { hasHostNetwork: true as const }),
+    ...(settings.get(name)?.NetworkMode === 'host' && { hasHostNetwork: true as const }),
   }));
   const attached: AttachedLab = { ...topology.attached, lab, socket, nodes, limits };
-  return {
+  const inspected: Topology = {
     ...topology,
     // Nothing needs to be mounted, because the containers already have their bind mounts.
     nodes: topology.nodes.map((node) => {
@@ -68,6 +81,35 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     }),
     attached,
   };
+  return { ...inspected, attached: { ...attached, limits: [...limits, ...findVmRestrictions(inspected, pids)] } };
+}
+
+function findStopProblem(
+  node: string,
+  settings: ReadonlyMap<string, Docker.HostConfig>,
+  containers: readonly LabContainer[],
+): string | undefined {
+  const own = containers.filter((each) => each.node === node);
+  const { AutoRemove, NetworkMode = '' } = settings.get(node) ?? {};
+  if (AutoRemove === true) return 'it has auto-remove, so Docker would delete it';
+  const modes = own.flatMap(({ id, name }) => [`container:${id}`, `container:${name}`]);
+  const isShared =
+    own.length > 1 ||
+    NetworkMode.startsWith('container:') ||
+    settings.values().some((other) => modes.includes(other.NetworkMode ?? ''));
+  return isShared ? 'it shares its network namespace with another container' : undefined;
+}
+
+/** Only QEMU's monitor can remove the carrier of a guest. */
+function findVmRestrictions(topology: Topology, pids: NodePids): readonly EndpointFaultRestriction[] {
+  return listEndpoints(topology).flatMap((end): readonly EndpointFaultRestriction[] => {
+    const pid = pids.get(end.node);
+    if (pid === undefined || topology.nodes.find(({ name }) => name === end.node)?.vendor !== 'vm') return [];
+    const tap = topology.attached?.nodes.find(({ name }) => name === end.node)?.taps?.[getDeviceName(topology, end)];
+    if (tap !== undefined && findVmPort(pid, tap) !== undefined) return [];
+    const why = `the VM in ${end.node} would keep its carrier, because chaos found no QEMU monitor on a TCP port for it`;
+    return [{ end: endpointName(end), bars: 'carrier', why }];
+  });
 }
 
 /**

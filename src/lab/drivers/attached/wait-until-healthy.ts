@@ -9,21 +9,27 @@ import { getNodeName } from './find-lab-containers.ts';
 const POLL_INTERVAL_MS = 1000;
 /** containerlab's manual gives up to 25 minutes for a Cisco XRv9k. */
 const BOOT_TIMEOUT_MINUTES = 45;
+export const BOOT_TIMEOUT_MS: number = BOOT_TIMEOUT_MINUTES * 60_000;
 const LOG_LINES = 5;
 
 /**
  * Waits until the health check of each vendor node passes. vrnetlab's check fails while the VM boots, so `unhealthy` is
  * not final. The check of another node may depend on a setup script, so its first result is enough.
+ * @param rebooted the only node to wait for, and whether it was healthy before it was stopped
  * @throws ChaosError 'lab-failed' if a container exits, or after the timeout
  */
 export async function waitUntilHealthy(
   docker: Docker,
   topology: Topology,
-  { signal, onProgress }: LabContext,
+  { signal, onProgress }: Pick<LabContext, 'signal' | 'onProgress'>,
+  rebooted?: { readonly node: string; readonly wasHealthy: boolean },
 ): Promise<void> {
-  const containers = await docker.listContainers({ all: true, filters: { label: [`containerlab=${topology.name}`] } });
+  const label = [`containerlab=${topology.attached?.lab ?? topology.name}`];
+  const containers = (await docker.listContainers({ all: true, filters: { label } })).filter(
+    ({ Labels }) => rebooted === undefined || getNodeName(Labels) === rebooted.node,
+  );
   const vendorNodes = new Set(topology.nodes.filter(({ vendor }) => vendor !== undefined).map(({ name }) => name));
-  const deadlineMs = performance.now() + BOOT_TIMEOUT_MINUTES * 60_000;
+  const deadlineMs = performance.now() + BOOT_TIMEOUT_MS;
   for (let shown = ''; ; await sleep(POLL_INTERVAL_MS)) {
     signal.throwIfAborted();
     const booting: string[] = [];
@@ -34,14 +40,20 @@ export async function waitUntilHealthy(
       // A restarted container has lost its links.
       if (!State.Running || State.Restarting || RestartCount > 0) {
         const output = await readLastOutput(container, Config.Tty);
-        throw new ChaosError('lab-failed', `node '${node}': the container exited while the lab started${output}`, {
-          hint: vendorNodes.has(node)
-            ? undefined
-            : `if the scenario does not need it, add to 'lab': without: [${node}]`,
-        });
+        throw new ChaosError(
+          'lab-failed',
+          `node '${node}': the container exited while ${rebooted ? 'it booted again' : 'the lab started'}${output}`,
+          {
+            hint:
+              vendorNodes.has(node) || rebooted
+                ? undefined
+                : `if the scenario does not need it, add to 'lab': without: [${node}]`,
+          },
+        );
       }
       const health = State.Health?.Status;
-      if (health === 'starting' || (health === 'unhealthy' && vendorNodes.has(node))) booting.push(node);
+      if (health === 'starting' || (health === 'unhealthy' && (rebooted?.wasHealthy ?? vendorNodes.has(node))))
+        booting.push(node);
     }
     if (booting.length === 0) return;
     const names = joinFirst(unique(booting).sort(), 5);

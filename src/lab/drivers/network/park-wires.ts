@@ -110,13 +110,13 @@ link set lo up
 
 /**
  * Clears the network namespace of a node that was powered off. The next boot gets a new namespace, but observers read
- * this one until then, and must see that the node has no addresses, routes or connections. The link interfaces move to
- * the parking namespace under their original names.
+ * this one until then, and must see that the node has no addresses, routes or connections. The link interfaces in
+ * `initialSettings` move to the parking namespace under their original names.
  */
 export async function clearNetworkNamespace(
   netnsFd: number,
-  parkingNetnsFd: number,
-  initialSettings: readonly LinkSettings[],
+  parkingNetnsFd: number = netnsFd,
+  initialSettings: readonly LinkSettings[] = [],
 ): Promise<void> {
   inNetns(netnsFd, () => {
     removeInterfaces(parkingNetnsFd, initialSettings);

@@ -18,8 +18,8 @@ import { monotonicMs } from './save.ts';
  * How long to retry rejected objects. A next-hop object needs carrier, and a route with an IPv6 `src` must wait for
  * duplicate address detection.
  */
-const RETRY_TIMEOUT_MS = 5000;
-const POLL_MS = 50;
+export const RESTORE_TIMEOUT_MS = 5000;
+export const RESTORE_POLL_MS = 50;
 const MAX_SHOWN_ERRORS = 3;
 
 /**
@@ -31,21 +31,30 @@ export async function restoreNetwork(
   saved: Partial<SavedNetwork>,
 ): Promise<readonly string[]> {
   const changes = new Set<string>();
-  const deadlineMs = monotonicMs() + RETRY_TIMEOUT_MS;
+  const deadlineMs = monotonicMs() + RESTORE_TIMEOUT_MS;
   for (let previousErrorCount = Infinity; ;) {
     const errors = node.inNet(() => withNetlink((socket) => restoreOnce(socket, saved, changes)));
     if (errors.length === 0) return [...changes];
     // Retry immediately as long as the error count falls, because a gateway may be reachable only through a route that
     // was just added.
     if (errors.length >= previousErrorCount) {
-      if (monotonicMs() > deadlineMs) throw new Error(`could not restore ${joinFirst(errors, MAX_SHOWN_ERRORS, '; ')}`);
-      await wait(POLL_MS);
+      if (monotonicMs() > deadlineMs) throw new Error(formatRestoreErrors(errors));
+      await wait(RESTORE_POLL_MS);
     }
     previousErrorCount = errors.length;
   }
 }
 
-function restoreOnce(socket: NetlinkSocket, saved: Partial<SavedNetwork>, changes: Set<string>): readonly string[] {
+export function formatRestoreErrors(errors: readonly string[]): string {
+  return `could not restore ${joinFirst(errors, MAX_SHOWN_ERRORS, '; ')}`;
+}
+
+/** Makes one attempt, and returns its errors. The names of the restored objects are added to `changes`. */
+export function restoreOnce(
+  socket: NetlinkSocket,
+  saved: Partial<SavedNetwork>,
+  changes: Set<string> = new Set(),
+): readonly string[] {
   const send = (requests: readonly NetlinkRequest[]): readonly string[] => sendEachRequest(socket, requests, changes);
   const decode = (bodies: readonly string[] = []): readonly Buffer[] =>
     bodies.map((body) => Buffer.from(body, 'base64'));
@@ -73,7 +82,13 @@ function restoreOnce(socket: NetlinkSocket, saved: Partial<SavedNetwork>, change
   ];
   const missingNextHops = new Set(nextHops.map(({ id }) => id));
   for (const { id } of listNextHops(socket)) missingNextHops.delete(id);
-  const conditions = { currentRoutes: listRoutes(socket), upInterfaces, missingNextHops, elapsedS };
+  const conditions = {
+    currentRoutes: listRoutes(socket),
+    upInterfaces,
+    missingNextHops,
+    elapsedS,
+    replaces: saved.replacesRoutes,
+  };
   const routes = buildRouteRequests(decode(saved.routes).map(parseRoute), conditions);
   errors.push(...send(routes));
   if (errors.length > 0) return errors;

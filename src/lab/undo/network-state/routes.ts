@@ -11,6 +11,8 @@ interface CurrentRoutingState {
   /** Next-hop objects that are missing because their interfaces are still down. */
   readonly missingNextHops: ReadonlySet<number>;
   readonly elapsedS: number;
+  /** See `SavedNetwork.replacesRoutes`. */
+  readonly replaces?: true | undefined;
 }
 
 /**
@@ -19,13 +21,13 @@ interface CurrentRoutingState {
  */
 export function buildRouteRequests(
   saved: readonly RouteMessage[],
-  { currentRoutes, upInterfaces, missingNextHops, elapsedS }: CurrentRoutingState,
+  { currentRoutes, upInterfaces, missingNextHops, elapsedS, replaces }: CurrentRoutingState,
 ): readonly NetlinkRequest[] {
   const byKey = Map.groupBy(currentRoutes, ({ key }) => key);
   const seenKeys = new Set<string>();
   const isUp = ({ interfaceIndex }: RouteHop): boolean => upInterfaces.has(interfaceIndex);
   return saved.flatMap((route) => {
-    const appendFlag = seenKeys.has(route.key) ? NLM_F_APPEND : 0;
+    const orderFlag = seenKeys.has(route.key) ? NLM_F_APPEND : replaces ? NLM_F.REPLACE : 0;
     seenKeys.add(route.key);
     const expiresS = route.expiresS === null ? null : route.expiresS - elapsedS;
     if ((expiresS ?? 1) <= 0 || missingNextHops.has(route.nextHopId)) return [];
@@ -39,7 +41,7 @@ export function buildRouteRequests(
     return {
       description: `route ${route.prefix}`,
       type: RTM_ROUTE.NEW,
-      flags: NLM_F.CREATE | (existing.length > 0 ? NLM_F.REPLACE : appendFlag),
+      flags: NLM_F.CREATE | (existing.length > 0 ? NLM_F.REPLACE : orderFlag),
       body: encodeRoute({ ...route, expiresS, hops: [...hops, ...extraHops].filter(isUp) }),
     };
   });

@@ -8,7 +8,7 @@ import { isManualKernelRoute, findSubnetsWithoutRoute } from './connected-routes
 import { isStaticProtocol } from './messages.ts';
 import { saveNeighbors } from './neighbors.ts';
 import { isStaticNextHop, listNextHops, findNextHopsOn, type NextHopObject } from './next-hops.ts';
-import { listRoutes, type RouteMessage } from './route-message.ts';
+import { listRoutes, parseRoute, type RouteMessage } from './route-message.ts';
 
 /** From linux/if_link.h. */
 const LINK_HEADER_BYTES = 16;
@@ -64,6 +64,12 @@ export function saveInterface(socket: NetlinkSocket, index: number): SavedNetwor
   };
 }
 
+/** Leaves out the next-hop objects, and the routes that use them. */
+export function withoutNextHops(saved: SavedNetwork): SavedNetwork {
+  const routes = saved.routes.filter((body) => parseRoute(Buffer.from(body, 'base64')).nextHopId === 0);
+  return { ...saved, routes, nextHops: [] };
+}
+
 export function saveRoutes(routes: readonly RouteMessage[], nextHops: readonly NextHopObject[] = []): SavedNetwork {
   return {
     addresses: [],
@@ -95,11 +101,11 @@ function findAffectedInterfaces(
   return new Set([...found].map(({ index }) => index));
 }
 
-function getAddress(body: Buffer): string {
+export function getAddress(body: Buffer): string {
   const { address } = decodeAddress({ type: RTM_ADDRESS.NEW, flags: 0, sequence: 0, portId: 0, body });
   return address.slice(0, address.indexOf('/'));
 }
 
-function toBase64(body: Buffer): string {
+export function toBase64(body: Buffer): string {
   return body.toString('base64');
 }

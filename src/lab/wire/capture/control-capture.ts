@@ -114,6 +114,16 @@ export class ControlCapture {
     });
   }
 
+  /** Closes the capture in the old namespace of a node that has booted. */
+  forgetNode(node: string, nowNs: number, report: ReportSink): void {
+    const capture = this.#nodeCaptures.get(node);
+    if (capture === undefined) return;
+    this.drain(nowNs, report);
+    for (const fd of capture.fds) this.#fds.delete(fd);
+    capture.close();
+    this.#nodeCaptures.delete(node);
+  }
+
   /** Schedules a drain after a socket has become readable. */
   onReadable(nowNs: number): void {
     if (this.dueNs === Infinity) this.dueNs = nowNs + BATCH_DELAY_NS;

@@ -3,7 +3,7 @@ import { inNetns } from '../../../base/linux/syscall/namespaces.ts';
 import { NETLINK_FAMILY, NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { switchChains, type ChainSwitch } from '../../../base/linux/nftables/switch-chains.ts';
 import { Nftables } from '../../../base/linux/nftables/nftables.ts';
-import { switchChainCommands } from '../rules/node-ruleset.ts';
+import { copyCounterCommands, switchChainCommands } from '../rules/node-ruleset.ts';
 import { NODE_RULES, LINK_NAMESPACE_RULES, type RuleLocation } from '../rules/rule-location.ts';
 
 /**
@@ -33,10 +33,25 @@ export class NetnsHandles {
     return getOrCreate(this.#nodes, node, () => inNetns(netnsFd, () => openNetnsHandle(node, NODE_RULES)));
   }
 
-  close(): void {
-    for (const { socket, netfilter, nft } of [this.linkNamespace, ...this.#nodes.values()])
-      for (const resource of [socket, netfilter, nft]) resource.close();
+  /** Opens a handle for the new namespace of a node that has booted. Its counters continue from their old values. */
+  replaceNode(node: string, netnsFd: number): NetnsHandle {
+    const old = this.#nodes.get(node);
+    this.#nodes.delete(node);
+    const handle = this.forNode(node, netnsFd);
+    if (old !== undefined) {
+      handle.nft.run(copyCounterCommands(old.nft.run(`list counters table netdev ${NODE_RULES.table}`)));
+      closeNetnsHandle(old);
+    }
+    return handle;
   }
+
+  close(): void {
+    for (const handle of [this.linkNamespace, ...this.#nodes.values()]) closeNetnsHandle(handle);
+  }
+}
+
+function closeNetnsHandle({ socket, netfilter, nft }: NetnsHandle): void {
+  for (const resource of [socket, netfilter, nft]) resource.close();
 }
 
 /** Opens the sockets in the calling thread's current namespace. */

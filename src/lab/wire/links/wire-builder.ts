@@ -62,7 +62,10 @@ export class WireBuilder {
       }
       const ends = group.map(({ end }) => ({ name: end.device, interface: end.spec.interface }));
       netns.nft.run(nodeRuleset(ends));
-      for (const { end } of group) end.isBuilt = true;
+      for (const { end } of group) {
+        end.isBuilt = true;
+        end.buildCount++;
+      }
     }
   }
 

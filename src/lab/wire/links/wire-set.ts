@@ -70,7 +70,7 @@ export class WireSet {
     const wires = specs.map((spec) => this.#upsertWire(spec));
     const unbuiltEndpoints = wires.flatMap((wire) =>
       bothEnds(wire)
-        .filter((end) => !end.isBuilt)
+        .filter((end) => !end.isBuilt && (!isDirectWire(wire) || this.#isNodeAlive(end)))
         .map((end) => ({ wire, end })),
     );
     this.#isBuilding = true;
@@ -90,12 +90,18 @@ export class WireSet {
     return wires;
   }
 
-  /** Deletes a node's veth pairs and creates them again, with the same indexes. */
+  /** Deletes a node's veth pairs and creates them again, with the same indexes. A direct wire keeps its pair. */
   replaceEnds(node: string, netnsFd: number, drainEvents: () => void): void {
     const isInNode = ({ spec }: WireEnd): boolean => spec.node === node;
     const wires = [...this].filter((wire) => bothEnds(wire).some(isInNode));
-    const ends = wires.flatMap(bothEnds).filter((end) => isInNode(end) && end.isBuilt);
-    this.#context.socket.request(deleteLinksTogether(ends.map(({ deviceIfindex }) => deviceIfindex)));
+    const ends = wires.flatMap(bothEnds).filter(isInNode);
+    if (wires.some(isDirectWire)) {
+      const netns = this.#context.namespaces.replaceNode(node, netnsFd);
+      for (const end of ends) end.netns = netns;
+    } else {
+      const devices = ends.filter(({ isBuilt }) => isBuilt).map(({ deviceIfindex }) => deviceIfindex);
+      this.#context.socket.request(deleteLinksTogether(devices));
+    }
     for (const end of ends) end.isBuilt = false;
     drainEvents();
     const follow = (end: WireSpec['a']): WireSpec['a'] => (end.node === node ? { ...end, netnsFd } : end);
@@ -227,7 +233,9 @@ export class WireSet {
 
   /** Handles a node that died or came back. */
   onNodeAliveChanged(name: string): void {
-    this.syncAdminState([...this].filter((wire) => bothEnds(wire).some(({ spec }) => spec.node === name)));
+    const wires = [...this].filter((wire) => bothEnds(wire).some(({ spec }) => spec.node === name));
+    for (const end of wires.filter(isDirectWire).flatMap(bothEnds)) end.isBuilt &&= this.#isNodeAlive(end);
+    this.syncAdminState(wires);
   }
 
   /** Returns the ends whose node should see carrier but does not yet. */

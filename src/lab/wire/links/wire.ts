@@ -22,13 +22,13 @@ export interface WireEnd {
   ifbIndex?: number;
   /** For a direct wire, the interface's original queue length. The kernel changes it when a qdisc tree is installed. */
   queueLength: number;
-  /** The namespace in which faults apply to frames that enter here. */
-  readonly netns: NetnsHandle;
+  /** The namespace in which faults apply to frames that enter here. A node gets a new one when it boots. */
+  netns: NetnsHandle;
   /** The index of the node's interface. If another tool created the pair, it is unique only within the node. */
   nodeIfindex: number;
   spec: WireEndSpec;
   nsid: number;
-  /** True if the veth pair, its chains and its qdiscs exist. */
+  /** True if the veth pair, its chains and its qdiscs exist. For a direct wire, false while the node is off. */
   isBuilt: boolean;
   /** How often the device was created. A new device has the default tree, and no sockets are bound to it. */
   buildCount: number;
@@ -106,6 +106,11 @@ export function getQdiscEnd(wire: Wire, direction: Direction): WireEnd {
  */
 export function isDirectWire({ spec }: Wire): boolean {
   return spec.isDirect === true;
+}
+
+/** Returns the end of a direct wire that goes down for a carrier loss. */
+export function getShutdownEnd({ ends, spec }: Wire): WireEnd {
+  return ends[spec.shutdownSide ?? 'a'];
 }
 
 export function hasPermanentDelay({ spec }: Wire): boolean {

@@ -22,10 +22,17 @@ export class BypassDetector {
   onWireBuilt(wire: Wire): void {
     for (const direction of isDirectWire(wire) ? DIRECTIONS : []) {
       const key = directionKey({ link: wire.link, direction });
-      const opened = new EgressCounters(getIngressEnd(wire, direction));
-      this.#countersByDirection.get(key)?.close();
-      this.#countersByDirection.set(key, opened);
-      this.#withCounters(key, (counters) => this.#baselines.set(key, counters.readBaseline()));
+      const end = getIngressEnd(wire, direction);
+      const old = this.#countersByDirection.get(key);
+      if (!end.isBuilt || old?.buildCount === end.buildCount) continue;
+      old?.close();
+      this.#countersByDirection.set(key, new EgressCounters(end));
+      this.#trees.delete(key);
+      this.#withCounters(key, (counters) => {
+        const baseline = counters.readBaseline();
+        const faultKeys = [...this.#baselines.keys()].filter((each) => each.startsWith(`${key} `));
+        for (const each of [key, ...faultKeys]) this.#baselines.set(each, baseline);
+      });
     }
   }
 

@@ -8,6 +8,7 @@ import type { LinkDirectionState } from '../../../model/desired-state/steering.t
 import type { DirectionQueue } from '../queue/direction-queue.ts';
 import { sumCounts, type NetemCounts, type NetemDrops } from '../queue/netem-drops.ts';
 import { getIngressEnd } from '../links/wire.ts';
+import type { DirectCarrier } from '../links/direct-carrier.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { VerificationReport } from '../link-namespace.ts';
 import { frameClassKey } from '../../../model/desired-state/frame-class-key.ts';
@@ -43,13 +44,17 @@ interface VaryingLossTally {
 export class CounterVerification {
   readonly #wires: WireSet;
   readonly #bypasses: BypassDetector;
+  readonly #carrier: DirectCarrier;
   /** Keyed by direction and fault. */
   readonly #netemDropTallies = new Map<string, NetemDropTally>();
   readonly #varyingLossTallies = new Map<string, VaryingLossTally>();
   /** The number of frames discarded on carrier loss, by direction and fault. */
   readonly #flushedFrameCounts = new Map<string, number>();
+  /** The directions and faults whose link had carrier during a carrier loss. */
+  readonly #raised = new Set<string>();
 
-  constructor(wires: WireSet, bypasses: BypassDetector) {
+  constructor(wires: WireSet, bypasses: BypassDetector, carrier: DirectCarrier) {
+    this.#carrier = carrier;
     this.#bypasses = bypasses;
     this.#wires = wires;
   }
@@ -155,8 +160,17 @@ export class CounterVerification {
 
   #carrierReports(state: LinkDirectionState, isSelected: (fault: string) => boolean): VerificationReport[] {
     return state.carrier.filter(isSelected).map((fault) => {
-      const hit = this.#flushedFrameCounts.get(faultDirectionKey(state, fault)) ?? 0;
-      return { ...reportHeader(state), fault, quantity: 'carrier', seen: hit, hit };
+      const key = faultDirectionKey(state, fault);
+      const hit = this.#flushedFrameCounts.get(key) ?? 0;
+      if (this.#carrier.wasRaised(this.#wires.get(state.link))) this.#raised.add(key);
+      return {
+        ...reportHeader(state),
+        fault,
+        quantity: 'carrier',
+        seen: hit,
+        hit,
+        ...(this.#raised.has(key) && { raised: true }),
+      };
     });
   }
 

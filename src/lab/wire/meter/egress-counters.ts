@@ -33,6 +33,8 @@ export interface EgressBaseline {
  * counters are read in an order that never makes a frame in flight look like a bypass.
  */
 export class EgressCounters {
+  /** The `buildCount` of the interface that is counted. */
+  readonly buildCount: number;
   readonly #end: WireEnd;
   /** A packet socket sees each frame after the qdisc and after segmentation. Only its statistics are read. */
   readonly #socketFd: number;
@@ -40,6 +42,7 @@ export class EgressCounters {
 
   constructor(end: WireEnd) {
     this.#end = end;
+    this.buildCount = end.buildCount;
     this.#socketFd = inNetns(end.spec.netnsFd, () => openCaptureSocket(OUTGOING_FILTER, 0, end.deviceIfindex));
   }
 

@@ -5,10 +5,12 @@ import { queueLocation } from '../queue/qdisc-tree.ts';
 import { bothEnds, getIngressEnd, isDirectWire, getQdiscEnd, listQueueDevices, type WireEnd } from '../links/wire.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { QdiscSupport, ReportSink, SegmentTraffic } from '../link-namespace.ts';
-import { DIRECTIONS, STORM_MAC_PREFIX, type WireDirection } from '../../../model/desired-state/desired-effect.ts';
+import { NODE_RULES } from '../rules/rule-location.ts';
+import { NODE_STORM_CHAIN, STORM_FRAME_MATCH, stormCounterName } from '../rules/storm-rules.ts';
+import { DIRECTIONS, type WireDirection } from '../../../model/desired-state/desired-effect.ts';
 
-const TABLE = 'netdev traffic';
-const STORM_FRAME_MATCH = `ether saddr & ff:ff:ff:00:00:00 == ${STORM_MAC_PREFIX}:00:00:00`;
+const TABLE_NAME = 'traffic';
+const TABLE = `netdev ${TABLE_NAME}`;
 
 type AmplifiedSegment = WireDirection & { readonly amplification: number };
 type QueueStats = Pick<SegmentTraffic, 'queueDrops' | 'queuedFrames'>;
@@ -69,10 +71,18 @@ export class TrafficCounter {
       `flush chain ${TABLE} ${device}`,
       stormRule(device, blocked),
     ]);
-    this.#context.linkNamespace.nft.run(`${lines.join('\n')}\n`);
+    if (lines.length > 0) this.#context.linkNamespace.nft.run(`${lines.join('\n')}\n`);
+    this.#updateNodeStormChains();
   }
 
-  /** Returns the link namespace's devices. Storms are never sent on direct wires. */
+  #updateNodeStormChains(): void {
+    const chain = `netdev ${NODE_RULES.table} ${NODE_STORM_CHAIN}`;
+    const ends = [...this.#context.wires].filter(isDirectWire).flatMap(bothEnds);
+    for (const { nft } of new Set(ends.map(({ netns }) => netns)))
+      nft.run(`flush chain ${chain}${this.#areStormsBlocked ? `; add rule ${chain} drop` : ''}`);
+  }
+
+  /** Returns the link namespace's devices. The rules of a direct wire always count storm frames. */
   #devices(): readonly string[] {
     const indirect = [...this.#context.wires].filter((wire) => !isDirectWire(wire));
     return indirect.flatMap((wire) => bothEnds(wire).map(({ device }) => device));
@@ -82,6 +92,7 @@ export class TrafficCounter {
   onWireBuilt(devices: readonly string[]): void {
     const counted = devices.filter((device) => this.#countedDevices.delete(device));
     if (counted.length > 0) this.installStormCounters();
+    if (this.#areStormsBlocked) this.#updateNodeStormChains();
   }
 
   /** Marks the start of the storms. Amplification is measured from here. */
@@ -92,19 +103,31 @@ export class TrafficCounter {
 
   /** Returns the storm frame counts, by device. */
   #readStormCounts(): ReadonlyMap<string, number> {
-    const devices = this.#devices();
-    const found = readNftCounters(this.#context.linkNamespace.netfilter, 'traffic', devices.map(stormCounterName));
-    return new Map(devices.map((device) => [device, found.get(stormCounterName(device)) ?? 0]));
+    return this.#readCounters(stormCounterName, ({ node }) => (node === null ? TABLE_NAME : NODE_RULES.table));
   }
 
   /** Returns the counts of all entering frames, by device. */
   #readFrameCounts(): ReadonlyMap<string, number> {
+    return this.#readCounters(
+      (device) => `seen_${device}`,
+      ({ ruleLocation }) => ruleLocation.table,
+    );
+  }
+
+  #readCounters(
+    getName: (device: string) => string,
+    getTable: (netns: NetnsHandle) => string,
+  ): ReadonlyMap<string, number> {
     const ends = [...this.#segments()].map(({ end }) => end);
-    const found = [...Map.groupBy(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
-      const names = group.map(({ device }) => `seen_${device}`);
-      return [...readNftCounters(netns.netfilter, netns.ruleLocation.table, names)];
+    const counts = [...Map.groupBy(ends, ({ netns }) => netns)].flatMap(([netns, group]) => {
+      const found = readNftCounters(
+        netns.netfilter,
+        getTable(netns),
+        group.map(({ device }) => getName(device)),
+      );
+      return group.map(({ device }) => [device, found.get(getName(device)) ?? 0] as const);
     });
-    return new Map(found.map(([name, count]) => [name.slice('seen_'.length), count]));
+    return new Map(counts);
   }
 
   /**
@@ -200,10 +223,6 @@ const NO_QUEUE = { queueDrops: 0, queuedFrames: 0 } as const;
 
 function hasLocation({ location }: QdiscState, { ifindex, handle }: QdiscState['location']): boolean {
   return location.ifindex === ifindex && location.handle === handle;
-}
-
-function stormCounterName(device: string): string {
-  return `in_${device}`;
 }
 
 function stormRule(device: string, blocked: boolean): string {

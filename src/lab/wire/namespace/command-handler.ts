@@ -1,4 +1,5 @@
 import type { Epoll } from '../../../base/linux/syscall/epoll.ts';
+import { isDirectWire } from '../links/wire.ts';
 import type { LinkNamespaceComponents } from './components.ts';
 import type { ReportSink, WireSpec } from '../link-namespace.ts';
 import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
@@ -48,6 +49,7 @@ export class LinkCommandHandler {
     const { components, now, report } = this.#context;
     switch (command.type) {
       case 'set-node-alive':
+        if (!command.alive) components.applier.saveDrops(command.node, isDirectWire);
         components.network.setNodeAlive(command.node, command.alive);
         components.wires.onNodeAliveChanged(command.node);
         return;
@@ -106,7 +108,8 @@ export class LinkCommandHandler {
         return;
       case 'replace-interfaces':
         components.network.drain();
-        components.applier.saveDropsToward(command.node);
+        components.applier.saveDrops(command.node);
+        components.capture.forgetNode(command.node, this.#context.now(), this.#context.report);
         components.wires.replaceEnds(command.node, command.netnsFd, () => components.network.drain());
         done();
         return;

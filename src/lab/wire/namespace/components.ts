@@ -11,6 +11,7 @@ import { WireBuilder } from '../links/wire-builder.ts';
 import { ControlCapture } from '../capture/control-capture.ts';
 import { FullCapture } from '../capture/full-capture.ts';
 import { CarrierWait } from '../links/carrier-wait.ts';
+import { DirectCarrier } from '../links/direct-carrier.ts';
 import { BoundaryQueue } from './boundary-queue.ts';
 import { TimingMeter } from '../meter/timing-meter.ts';
 import { NetworkMonitor } from '../links/network-monitor.ts';
@@ -31,6 +32,7 @@ export interface LinkNamespaceComponents {
   readonly subscriptions: NetlinkSubscriptions;
   readonly wires: WireSet;
   readonly carrierWait: CarrierWait;
+  readonly directCarrier: DirectCarrier;
   readonly boundaries: BoundaryQueue;
   readonly applier: StateApplier;
   readonly capture: ControlCapture;
@@ -102,7 +104,8 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
   const announcer = new MoveAnnouncer({ wires, interfaces, addresses });
   const rejecter = new Rejecter({ clock, epoll: context.epoll, wires, now });
   const meter = new TimingMeter({ clock, wires, qdiscSupport, now });
-  const applier = new StateApplier({ wires, qdiscSupport, now, injector, announcer, rejecter, meter });
+  const directCarrier = new DirectCarrier(now, report);
+  const applier = new StateApplier({ wires, directCarrier, qdiscSupport, now, injector, announcer, rejecter, meter });
   const capture = new ControlCapture(clock, context.epoll, context.waiter);
   const { frames } = context.options;
   if (frames?.by === 'kernel') capture.exportToHost(context.originNs);
@@ -117,6 +120,7 @@ export function createComponents(context: ComponentsContext): LinkNamespaceCompo
     subscriptions,
     wires,
     carrierWait: new CarrierWait(wires),
+    directCarrier,
     boundaries: new BoundaryQueue(),
     applier,
     capture,

@@ -128,7 +128,7 @@ export class LinkNamespaceLoop {
   /** Runs all work whose deadline has passed. */
   readonly #runDueWork = (): void => {
     const { boundaries, applier, streams, capture, carrierWait, injector, traffic, meter } = this.#components;
-    const { announcer, logTimes, fullCapture, network } = this.#components;
+    const { announcer, logTimes, fullCapture, network, directCarrier } = this.#components;
     let nowNs = this.#now();
     for (;;) {
       const boundary = boundaries.takeDue(nowNs);
@@ -145,6 +145,7 @@ export class LinkNamespaceLoop {
     if (meter.dueNs <= nowNs) meter.tick(nowNs);
     if (capture.dueNs <= nowNs) this.#drainCapture(nowNs);
     if (carrierWait.dueNs <= nowNs) carrierWait.poll(nowNs);
+    if (directCarrier.dueNs <= nowNs) directCarrier.tick();
     if (logTimes.dueNs <= nowNs) logTimes.poll();
     fullCapture?.drainIfDue(nowNs);
     if (this.#nextClockSyncNs <= nowNs) {
@@ -171,6 +172,7 @@ export class LinkNamespaceLoop {
       meter.dueNs,
       logTimes.dueNs,
       this.#components.network.dueNs,
+      this.#components.directCarrier.dueNs,
     );
     const nextDueNs = Math.max(earliestNs, this.#retryNs);
     const waiter = this.#waiter;

@@ -18,6 +18,7 @@ import type { FrameInjector } from '../send/frame-injector.ts';
 import type { MoveAnnouncer } from '../send/move-announcer.ts';
 import type { TimingMeter } from '../meter/timing-meter.ts';
 import { rateLocation } from '../queue/qdisc-tree.ts';
+import type { DirectCarrier } from '../links/direct-carrier.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { getIngressEnd, isDirectWire, getEgressEnd, getQdiscEnd, listQueueDevices, type Wire } from '../links/wire.ts';
 import { assignClassBits, type LinkDirectionState } from '../../../model/desired-state/steering.ts';
@@ -34,6 +35,7 @@ const DRAIN_POLL_NS = 50e6;
 
 export interface StateApplierContext {
   readonly wires: WireSet;
+  readonly directCarrier: DirectCarrier;
   readonly qdiscSupport: QdiscSupport;
   readonly now: () => number;
   readonly injector: FrameInjector;
@@ -82,7 +84,7 @@ export class StateApplier {
   constructor(context: StateApplierContext) {
     this.#context = context;
     const { wires } = context;
-    this.#verification = new CounterVerification(wires, this.bypasses);
+    this.#verification = new CounterVerification(wires, this.bypasses, context.directCarrier);
     this.#senders = new SenderTracker(wires);
     this.#rules = new FaultRules(
       ({ link, direction }) => getIngressEnd(wires.get(link), direction).netns,
@@ -142,6 +144,10 @@ export class StateApplier {
     const states = [...this.#compose(effects).values()];
     for (const state of states) this.#getQueue(state).warmUp(state);
     this.#senders.warmUp(states);
+    const pulledWires = states
+      .filter(({ carrier }) => carrier.length > 0)
+      .map(({ link }) => this.#context.wires.get(link));
+    for (const wire of pulledWires.filter(isDirectWire)) this.#context.directCarrier.warmUp(wire);
     this.#rules.warmUp(states.map((state) => ({ ...state, markedClasses: assignClassBits([], state) })));
     this.#context.injector.warmUp(states);
     this.#context.rejecter.prepare(states.map((state) => ({ ...state, markedClasses: [] })));
@@ -257,15 +263,16 @@ export class StateApplier {
     this.dueNs = draining || hasStaleSteering ? nowNs + DRAIN_POLL_NS : Infinity;
   }
 
-  /** Call it before a node's devices are replaced. */
-  saveDropsToward(node: string): void {
+  /** Call it before the devices of a node's selected wires lose their qdiscs. */
+  saveDrops(node: string, isSelected: (wire: Wire) => boolean = () => true): void {
     for (const queue of this.#queues.values()) {
-      const { spec, isBuilt } = getQdiscEnd(this.#context.wires.get(queue.link), queue.direction);
-      if (spec.node === node && isBuilt) queue.saveDrops();
+      const wire = this.#context.wires.get(queue.link);
+      const { spec, isBuilt } = getQdiscEnd(wire, queue.direction);
+      if (spec.node === node && isBuilt && isSelected(wire)) queue.saveDrops();
     }
   }
 
-  /** Restores the qdisc settings on a wire's recreated devices. The rules still exist. */
+  /** Restores the qdisc settings on a wire's recreated devices. Only a direct wire has also lost its rules. */
   onWireBuilt(wire: Wire): void {
     this.#senders.onWireBuilt(wire);
     this.bypasses.onWireBuilt(wire);
@@ -273,7 +280,18 @@ export class StateApplier {
     const group = DIRECTIONS.filter((direction) => getQdiscEnd(wire, direction).isBuilt).flatMap(
       (direction) => this.#queues.get(directionKey({ link: wire.link, direction })) ?? [],
     );
+    if (isDirectWire(wire)) for (const queue of group.filter(({ isStale }) => isStale)) this.#restoreRules(queue);
     sendRequests(group.flatMap((queue) => toQueueRequests(queue, queue.reapply())));
+  }
+
+  #restoreRules(wireDirection: WireDirection): void {
+    this.#preparedStateKeys.clear();
+    this.#rules.forgetRules(wireDirection);
+    const key = directionKey(wireDirection);
+    const state = this.#states.get(key);
+    if (state === undefined) return;
+    this.#context.rejecter.prepare([state]);
+    this.#rules.applyStates(new Map(), new Map([[key, state]]), this.#getIdleState);
   }
 
   /** The current states of all directions that have faults. */
@@ -315,13 +333,14 @@ export class StateApplier {
       if (end.isCarrierLost === lost) return isRedirected === wasRedirected ? [] : [wire];
       end.isCarrierLost = lost;
       // The frames queued toward this end are discarded when it loses carrier.
-      if (lost && state !== undefined) {
+      if (lost && state !== undefined && !isDirectWire(wire)) {
         const frames = sumBy(listQueueDevices(end), (device) => queuedPackets(end.netns.socket, rateLocation(device)));
         this.#verification.recordFlushed(state, frames);
       }
       return [wire];
     });
     wires.syncAdminState(changed);
+    this.#context.directCarrier.update(changed.filter(isDirectWire));
   }
 }
 
@@ -341,7 +360,7 @@ function wireDevices(wire: Wire, direction: Direction, senders: SenderTracker): 
 }
 
 function toQueueRequests(queue: DirectionQueue, requests: readonly NetlinkRequest[]): QueueRequest[] {
-  return requests.map((request) => ({ queue, request }));
+  return queue.isOffline ? [] : requests.map((request) => ({ queue, request }));
 }
 
 /** Sends each request in the namespace of its qdisc tree. */

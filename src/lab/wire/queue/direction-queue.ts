@@ -39,6 +39,7 @@ import type { NetnsHandle } from '../links/netns-handle.ts';
 import {
   getIngressEnd,
   hasPermanentDelay,
+  getShutdownEnd,
   isDirectWire,
   getLineRate,
   getQdiscEnd,
@@ -140,6 +141,16 @@ export class DirectionQueue {
   /** The location of the link's queue, while the link or a fault has a rate. */
   get rateLimitedQueue(): QdiscLocation | undefined {
     return this.#lineRate > 0 ? queueLocation(this.#device, this.#qdiscSupport) : undefined;
+  }
+
+  /** True while the node that has the tree of a direct wire is powered off. Changes then wait for `reapply`. */
+  get isOffline(): boolean {
+    return isDirectWire(this.#wire) && !this.#end.isBuilt;
+  }
+
+  /** True if the device was recreated, and `reapply` has not been called since. */
+  get isStale(): boolean {
+    return this.#buildCount !== this.#end.buildCount;
   }
 
   /** The namespace that has the tree. */
@@ -256,6 +267,7 @@ export class DirectionQueue {
 
   /** Returns true if all prio bands of the traffic class with this mark bit are empty. */
   isDrained(bit: number): boolean {
+    if (this.isOffline) return false;
     const { socket } = this.netns;
     for (let mark = 1; mark <= BAND_MASK; mark++) {
       if ((mark & (1 << bit)) === 0) continue;
@@ -267,6 +279,7 @@ export class DirectionQueue {
 
   /** Returns the requests that reset the netems that have finished draining. */
   resetDrained(): NetlinkRequest[] {
+    if (this.isOffline) return [];
     const { socket } = this.netns;
     const requests: NetlinkRequest[] = [];
     if (this.#isUnused && queuedPackets(socket, rateLocation(this.#device)) === 0) return this.#uninstall();
@@ -279,6 +292,7 @@ export class DirectionQueue {
   /** Returns each netem's own drops. The kernel's counter for a parent includes its children's drops. */
   netemDrops(): NetemDrops {
     if (this.#allFramesNetem === undefined || !this.#isInstalled) return NO_DROPS;
+    if (this.isOffline) return this.#earlierDrops;
     const child = this.#qdiscSupport.bands
       ? bandsLocation(this.#device)
       : queueLocation(this.#device, this.#qdiscSupport);
@@ -299,8 +313,9 @@ export class DirectionQueue {
 
   /** Returns the requests that restore the current state on a recreated device, which has the default tree. */
   reapply(): NetlinkRequest[] {
-    if (this.#buildCount === this.#end.buildCount) return [];
+    if (!this.isStale) return [];
     this.#buildCount = this.#end.buildCount;
+    if (isDirectWire(this.#wire)) return this.#isInstalled ? [...this.#install(), ...this.#configureDefaultTree()] : [];
     const transmitter = this.#transmitter;
     if (transmitter === undefined || this.#end.ifbIndex === undefined) return this.#configureDefaultTree();
     transmitter.connect(() => [transmitter.netem.reapply(true) ?? []].flat());
@@ -318,14 +333,17 @@ export class DirectionQueue {
   readBack(rules: FaultRules, wires: WireSet): string {
     const wire = wires.get(this.link);
     const ingressEnd = getIngressEnd(wire, this.direction);
+    const shutdownEnd = getShutdownEnd(wire).spec;
     const { socket } = this.netns;
-    const netems = this.#isInstalled ? [...this.#netems()].filter((netem) => netem.isInstalled) : [];
+    const netems = this.#isInstalled && !this.isOffline ? [...this.#netems()].filter((netem) => netem.isInstalled) : [];
     const options = socket.get(
       netems.map((netem) => getQdisc(netem.location)),
       (message) => describeNetem(decodeQdisc(message).options),
     );
     const parts = [
-      ...(ingressEnd.isCarrierLost ? [`${ingressEnd.device} down`] : []),
+      ...(ingressEnd.isCarrierLost
+        ? [`${isDirectWire(wire) ? `${shutdownEnd.node}:${shutdownEnd.interface}` : ingressEnd.device} down`]
+        : []),
       ...rules.readBack(this),
       ...options.filter((text) => text !== '').map((text) => `netem ${text}`),
       ...(this.#rateBitPerSec === wire.spec.rateBitPerSec ? [] : [`rate ${this.#rateBitPerSec}bit`]),

@@ -70,6 +70,11 @@ export class FaultRules {
     this.#desiredRules = this.#createRulesCache();
   }
 
+  /** Call it when the namespace with a direction's rules was replaced, so that they are created again. */
+  forgetRules({ link, direction }: WireDirection): void {
+    for (const hook of listHooks(this.#lookUpDevices(link, direction).ingressDevice)) this.#hooks.delete(hook);
+  }
+
   #createRulesCache(): (state: LinkDirectionState) => DesiredRules {
     return memoizeByIdentity((state) => ({
       state,
@@ -151,13 +156,17 @@ export class FaultRules {
   readBack(wireDirection: WireDirection): string[] {
     const netns = this.#getNetns(wireDirection);
     const { ingressDevice } = this.#lookUpDevices(wireDirection.link, wireDirection.direction);
-    return [`f_${ingressDevice}`, `d_${ingressDevice}`].flatMap((hook) => {
+    return listHooks(ingressDevice).flatMap((hook) => {
       const chain = readJumpTarget(netns.netfilter, netns.ruleLocation.table, hook);
       if (chain === undefined) return [];
       if (this.#listedChains.get(netns)?.has(chain) !== true) this.#listedChains.set(netns, listChains(netns));
       return this.#listedChains.get(netns)?.get(chain) ?? [];
     });
   }
+}
+
+function listHooks(ingressDevice: string): readonly string[] {
+  return [`f_${ingressDevice}`, `d_${ingressDevice}`];
 }
 
 /** Returns the rules of each chain in the fault table. */

@@ -1,12 +1,10 @@
 import { minOf, sumBy, unique } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
-import { libc } from '../../../base/linux/syscall/libc.ts';
-import { openPacketSender } from '../../../base/linux/packet/packet-sender.ts';
 import { faultDirectionKey, type SendRule } from '../../../model/desired-state/direction-state.ts';
 import type { LinkDirectionState } from '../../../model/desired-state/steering.ts';
 import { FrameSender, MAX_CATCH_UP_NS, paddedFrame, type SendCounts } from './frame-sender.ts';
 import type { TrafficCounter } from '../meter/traffic-counter.ts';
-import { getDeviceKey, getEgressEnd } from '../links/wire.ts';
+import { WireSockets } from './wire-sockets.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import type { FaultFilter, VerificationReport, ReportSink } from '../link-namespace.ts';
 import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
@@ -37,14 +35,14 @@ export interface FrameInjectorContext {
 }
 
 /**
- * Sends the frames that faults such as broadcast storms generate, and stops storms that loop. The frames leave through
- * the direction's egress device and its qdisc tree.
+ * Sends the frames that faults such as broadcast storms generate, and stops storms that loop. The frames pass
+ * the direction's qdisc tree.
  */
 export class FrameInjector {
   readonly #context: FrameInjectorContext;
   #active: ActiveRule[] = [];
   readonly #tallies = new Map<string, SendTally>();
-  readonly #sockets = new Map<string, number>();
+  readonly #sockets = new WireSockets();
   /** When to call `tick` next, or Infinity if there is nothing to send. */
   dueNs: number = Infinity;
   #stormPollNs = Infinity;
@@ -82,7 +80,7 @@ export class FrameInjector {
       const sender = new FrameSender(rule, {
         startNs,
         counts: this.#getTally(wireDirection, rule),
-        getSocket: () => this.#getSocket(wireDirection),
+        getSocket: () => this.#sockets.get(this.#context.wires.get(wireDirection.link), wireDirection.direction),
         sendAheadOriginNs: this.#context.sendAheadOriginNs,
       });
       this.#active.push({ wireDirection, rule, key, sender });
@@ -105,11 +103,6 @@ export class FrameInjector {
 
   #updateDueTime(): void {
     this.dueNs = Math.min(this.#stormPollNs, minOf(this.#active.map(({ sender }) => sender.dueNs)));
-  }
-
-  #getSocket({ link, direction }: WireDirection): number {
-    const end = getEgressEnd(this.#context.wires.get(link), direction);
-    return getOrCreate(this.#sockets, getDeviceKey(end), () => openPacketSender(end.deviceIfindex));
   }
 
   #activeStorms(): readonly ActiveRule[] {
@@ -187,6 +180,6 @@ export class FrameInjector {
 
   close(): void {
     for (const { sender } of this.#active) sender.close();
-    for (const fd of this.#sockets.values()) libc.close(fd);
+    this.#sockets.close();
   }
 }

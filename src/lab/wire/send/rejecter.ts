@@ -1,19 +1,17 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { TimestampConverter } from '../../../base/linux/syscall/clock.ts';
 import { EPOLL, type Epoll } from '../../../base/linux/syscall/epoll.ts';
 import { NflogSocket } from '../../../base/linux/nftables/nflog-socket.ts';
-import { libcUnchecked, libc } from '../../../base/linux/syscall/libc.ts';
+import { libcUnchecked } from '../../../base/linux/syscall/libc.ts';
 import { inNetns } from '../../../base/linux/syscall/namespaces.ts';
-import { openPacketSender } from '../../../base/linux/packet/packet-sender.ts';
 import type { LinkDirectionState } from '../../../model/desired-state/steering.ts';
 import { oppositeDirection, REJECT_REPLIES, type WireDirection } from '../../../model/desired-state/desired-effect.ts';
 import { SEND_FLAGS } from '../stream/stream-state.ts';
-import { getIngressEnd, isDirectWire, getDeviceKey, getQdiscEnd, type WireEnd } from '../links/wire.ts';
+import { getIngressEnd, type WireEnd } from '../links/wire.ts';
+import { WireSockets } from './wire-sockets.ts';
 import type { WireSet } from '../links/wire-set.ts';
 import { buildRejectReply } from './reject-reply.ts';
 import type { FaultFilter, VerificationReport } from '../link-namespace.ts';
 import type { NetnsHandle } from '../links/netns-handle.ts';
-import { DUPLICATED_MARK } from '../rules/nft-commands.ts';
 import { faultHash, REJECT_SNAP_BYTES, REJECT_LOG_GROUP } from '../rules/reject-log.ts';
 
 /** The packets that a fault has rejected in one direction. */
@@ -46,8 +44,7 @@ export class Rejecter {
   readonly #fds = new Set<number>();
   /** Keyed by direction and fault hash. */
   readonly #tallies = new Map<string, RejectTally>();
-  /** Keyed by the sending device. */
-  readonly #sockets = new Map<string, number>();
+  readonly #sockets = new WireSockets();
 
   constructor(context: RejecterContext) {
     this.#context = context;
@@ -58,6 +55,7 @@ export class Rejecter {
     for (const { link, direction, drops } of states) {
       for (const { fault, answer } of drops) {
         if (answer === undefined) continue;
+        this.#listen(getIngressEnd(this.#context.wires.get(link), direction));
         const key = `${link} ${direction} ${faultHash(fault)}`;
         if (this.#tallies.has(key)) continue;
         this.#tallies.set(key, {
@@ -67,7 +65,6 @@ export class Rejecter {
           repliedCount: 0,
           unanswerableCount: 0,
         });
-        this.#listen(getIngressEnd(this.#context.wires.get(link), direction));
       }
     }
   }
@@ -120,15 +117,7 @@ export class Rejecter {
 
   /** Returns false if the frame could not be sent. */
   #send({ link, direction }: WireDirection, frame: Buffer): boolean {
-    const wire = this.#context.wires.get(link);
-    const end = getQdiscEnd(wire, oppositeDirection(direction));
-    // In an existing lab, which has no link namespace, the reply is sent from the peer node. Its packet mark bypasses
-    // the faults there.
-    const fd = getOrCreate(this.#sockets, getDeviceKey(end), () =>
-      isDirectWire(wire)
-        ? inNetns(end.spec.netnsFd, () => openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)))
-        : openPacketSender(end.deviceIfindex),
-    );
+    const fd = this.#sockets.get(this.#context.wires.get(link), oppositeDirection(direction));
     return libcUnchecked.send(fd, frame, frame.length, SEND_FLAGS) === frame.length;
   }
 
@@ -151,6 +140,6 @@ export class Rejecter {
 
   close(): void {
     for (const nflogSocket of this.#nflogSockets.values()) nflogSocket.close();
-    for (const fd of this.#sockets.values()) libc.close(fd);
+    this.#sockets.close();
   }
 }

@@ -12,7 +12,7 @@ export function parseJsonLists(stdout: string): readonly IprouteObject[] {
 
 /** The settings of `ip link set` and `ip link add`. ip/ipaddress.c prints many other fields. */
 const LINK_SETTINGS: readonly string[] = [
-  ...['link', 'link_index', 'link_netnsid', 'mtu', 'xdp', 'master', 'linkmode', 'group', 'txqlen'],
+  ...['link', 'link_index', 'mtu', 'xdp', 'master', 'linkmode', 'group', 'txqlen'],
   ...['link_type', 'address', 'broadcast', 'proto_down', 'inet6_addr_gen_mode', 'ifalias', 'altnames'],
 ];
 

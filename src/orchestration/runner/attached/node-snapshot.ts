@@ -14,6 +14,10 @@ import {
   type AttachedLab,
   type Topology,
 } from '../../../model/topology/topology.ts';
+import type { Plan } from '../../../experiment/plan/plan.ts';
+import { listStoppedNodes } from '../../../experiment/plan/steps/fault-scope.ts';
+import { CHANGE_KIND, listFileChanges, type DockerFileChange } from './file-changes.ts';
+import { listNodesWithAllowedLoss } from './check-node-stops.ts';
 import { createDockerClient } from '../../../lab/undo/docker.ts';
 import {
   formatAddressSettings,
@@ -93,28 +97,20 @@ const MAX_OUTPUT_BYTES = 64 << 20;
 const VARIABLE_DATA_PATH = /^\/(?:run|tmp|var\/(?:run|lock|log|tmp|lib|cache|spool|mail))(?:\/|$)|\/\.[^/]*hist[^/]*$/u;
 const MAX_HASHED_FILE_BYTES = 1 << 20;
 
-/** A difference between a container and its image (GET /containers/{id}/changes). */
-interface DockerFileChange {
-  readonly Path: string;
-  readonly Kind: number;
-}
-
-/** Docker's change kind for a modified file. The other kinds are added (1) and deleted (2). */
-const CHANGE_KIND_MODIFIED = 0;
-
 async function readLabSnapshot(lab: AttachedLab, topology: Topology): Promise<LabSnapshot> {
   const docker = await createDockerClient(`unix://${lab.socket}`);
   const snapshots = new Map<string, NodeSnapshot>();
   for (const { name, container } of lab.nodes) {
     const handle = docker.getContainer(container);
-    const { State } = await handle.inspect();
+    const info = await handle.inspect();
+    const { State } = info;
     if (!State.Running) {
       snapshots.set(name, { container: [State.Status] });
       continue;
     }
-    // If no file differs from the image, Docker responds with 'null', and dockerode returns that as raw bytes.
-    const response: unknown = isVendorNode(topology, name) ? null : await handle.changes();
-    const changes = Array.isArray(response) ? (response as readonly DockerFileChange[]) : [];
+    const changes = isVendorNode(topology, name)
+      ? []
+      : await listFileChanges(handle, info, (path) => VARIABLE_DATA_PATH.test(path));
     try {
       snapshots.set(name, await readNodeSnapshot(name, State, topology, changes));
     } catch (error) {
@@ -240,7 +236,7 @@ function listChangedFiles(pid: number, changes: readonly DockerFileChange[]): re
   return changes
     .filter(
       ({ Path, Kind }) =>
-        !VARIABLE_DATA_PATH.test(Path) && (Kind !== CHANGE_KIND_MODIFIED || !parentDirectories.has(Path)),
+        !VARIABLE_DATA_PATH.test(Path) && (Kind !== CHANGE_KIND.MODIFIED || !parentDirectories.has(Path)),
     )
     .map(({ Path }) => `${Path} ${describeFile(toNodePath(pid, Path))}`)
     .sort();
@@ -330,7 +326,42 @@ function findFloatingAddresses(before: readonly LabSnapshot[], after: readonly L
   return new Set(removed?.filter((address) => added?.includes(address)));
 }
 
+/** The kernel and Docker choose these anew at each boot: MAC addresses with their IPv6 addresses, indexes and IDs. */
+const BOOT_SPECIFIC_LINE = /^\S+: (?:address|link_index) |^fe80::|^\S+: port of bridge (?:no|id) /u;
+
+/**
+ * Removes from the nodes that a run stops what every boot changes. If a step allows a node to lose its configuration,
+ * only the container and the existence of its links count.
+ */
+function withoutBootState(snapshot: LabSnapshot, steps: Plan['steps']): LabSnapshot {
+  const [stopped, allowed] = [listStoppedNodes(steps), listNodesWithAllowedLoss(steps)];
+  const normalize = (name: string, node: NodeSnapshot): NodeSnapshot => {
+    const container = (node['container'] ?? []).map((line) => line.replace(/, pid \d+$/u, ''));
+    if (allowed.includes(name))
+      return {
+        container,
+        links: (node['links'] ?? [])
+          .filter((line) => /^\S+: link_index /u.test(line))
+          .map((line) => line.replace(/: .*/u, ' exists')),
+      };
+    const categories = Object.entries(node).map(([category, lines]) => {
+      // Docker's DNS server gets other ports.
+      const stable = lines.filter((line) => !BOOT_SPECIFIC_LINE.test(line) && !line.includes('127.0.0.11'));
+      return [
+        category,
+        category === 'mounts'
+          ? stable.map((line) => line.replace(/ - .*| (?:shared|master):\d+/gu, '')).sort()
+          : stable,
+      ] as const;
+    });
+    return { ...Object.fromEntries(categories), container };
+  };
+  return new Map([...snapshot].map(([name, node]) => [name, stopped.includes(name) ? normalize(name, node) : node]));
+}
+
 const SETTLE_TIMEOUT_MS = 3000;
+/** The daemons of a node that has just booted are still starting. */
+const BOOT_SETTLE_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 200;
 
 /**
@@ -339,16 +370,18 @@ const POLL_INTERVAL_MS = 200;
  */
 export async function startLabChangeCheck(
   lab: AttachedLab,
-  topology: Topology,
+  { topology, steps }: Pick<Plan, 'topology' | 'steps'>,
 ): Promise<() => Promise<readonly string[]>> {
-  const before = [await readLabSnapshot(lab, topology)];
+  const read = async (): Promise<LabSnapshot> => withoutBootState(await readLabSnapshot(lab, topology), steps);
+  const before = [await read()];
   await sleep(POLL_INTERVAL_MS);
-  before.push(await readLabSnapshot(lab, topology));
+  before.push(await read());
   return async () => {
-    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
+    const deadline =
+      performance.now() + (listStoppedNodes(steps).length > 0 ? BOOT_SETTLE_TIMEOUT_MS : SETTLE_TIMEOUT_MS);
     const after: LabSnapshot[] = [];
     for (;;) {
-      after.push(await readLabSnapshot(lab, topology));
+      after.push(await read());
       const changes = diffLabSnapshots(before, after);
       if (changes.length === 0 || performance.now() > deadline) return changes;
       await sleep(POLL_INTERVAL_MS);

@@ -1,4 +1,5 @@
 import { tryParseJson } from '../../../base/collections/try-parse-json.ts';
+import { listStoppedNodes } from '../../../experiment/plan/steps/fault-scope.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import type { EngineMessage } from '../../../model/events/engine-message.ts';
 import type { Computation } from '../../../model/events/host-events.ts';
@@ -125,15 +126,22 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
  * Returns the wall-clock limit of a run: the scenario's limit, or four times its longest possible duration plus a
  * margin.
  */
-export function computeWallLimitMs(plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'>): number {
+export function computeWallLimitMs(
+  plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'> & Partial<Pick<Plan, 'steps'>>,
+): number {
   const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
   const marginMs = getMarginMs(plan) + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
   const limitMs = plan.wallLimitNs === null ? 4 * longestMs + marginMs : plan.wallLimitNs / 1e6;
   return Math.min(limitMs, MAX_TIMER_MS);
 }
 
-function getMarginMs({ topology }: Pick<Plan, 'topology'>): number {
-  return TIME_LIMIT_MARGIN_MS + (topology.attached?.deploy === undefined ? 0 : DEPLOYMENT_MARGIN_MS);
+/** A vendor node takes as long to boot again as it takes to deploy. */
+function getMarginMs({
+  topology: { attached },
+  steps = [],
+}: Pick<Plan, 'topology'> & Partial<Pick<Plan, 'steps'>>): number {
+  const hasReboot = attached !== undefined && listStoppedNodes(steps).length > 0;
+  return TIME_LIMIT_MARGIN_MS + DEPLOYMENT_MARGIN_MS * (Number(attached?.deploy !== undefined) + Number(hasReboot));
 }
 
 /**

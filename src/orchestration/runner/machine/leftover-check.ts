@@ -26,8 +26,7 @@ export async function startLeftoverCheck(
   addFingerprint('before', []);
   const hasPrivilegedContainers = run.driver === 'containerlab' && run.kernel === 'host' && process.getuid?.() === 0;
   const findSysctlChanges = hasPrivilegedContainers ? startSysctlCheck() : undefined;
-  const findLabChanges =
-    attached && !attached.deploy ? await startLabChangeCheck(attached, run.plan.topology) : undefined;
+  const findLabChanges = attached && !attached.deploy ? await startLabChangeCheck(attached, run.plan) : undefined;
   return async (processTracker) => {
     const processes = await processTracker.waitForExit(findLabChanges !== undefined);
     const leftovers = [

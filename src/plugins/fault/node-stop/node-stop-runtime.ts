@@ -26,7 +26,7 @@ async function powerOff(
   await context.undo.step({
     about: `${name}: power on`,
     apply: () => (before === undefined ? power.turnOff() : before().then(() => power.turnOff())),
-    undo: { do: 'turn-on', node: name },
+    undo: { do: 'turn-on', node: name, ...(power.boot && { boot: power.boot }) },
   });
   const processesBefore = formatCount(processCountBefore, 'process', 'processes');
   return `${name}: ${processesBefore} before the power-off, ${processesInNetns(node.netnsFd).length} after`;

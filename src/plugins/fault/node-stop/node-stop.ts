@@ -9,6 +9,12 @@ const schema = z.strictObject({
     .describe(
       "what happens to data that has not reached the node's [disks](own-software.md#disks): `lose` is a power failure, and `keep` saves the page cache first. Required if the lab file declares `disks` for the node (otherwise, default `keep`)",
     ),
+  unsaved: z
+    .literal('lose')
+    .optional()
+    .describe(
+      'in an [existing lab](../guides/existing-labs.md#stop-a-node), `lose` allows the stop of a node whose running configuration may differ from the one that it boots with',
+    ),
 });
 
 export type NodeStopParams = Readonly<z.output<typeof schema>>;
@@ -16,11 +22,11 @@ export type NodeStopParams = Readonly<z.output<typeof schema>>;
 export const nodeStop: NodeFaultKind<NodeStopParams> = {
   name: 'node-stop',
   scope: 'node',
-  vendorSupport: 'none',
+  vendorSupport: 'all',
   targetType: 'nodes',
   disconnects: 'node',
   about:
-    'Powers off a node. Its link partners lose carrier, and it sends nothing, so its peers keep half-open connections. Only its [disks](own-software.md#disks) survive. When the fault ends, the node boots with the same files, daemons and exec lines as at the start of the lab, and answers packets of old connections with a reset. With the containerlab driver, a link interface keeps its counters, ethtool settings and XDP programs.',
+    'Powers off a node. Its link partners lose carrier, and it sends nothing, so its peers keep half-open connections. Only its [disks](own-software.md#disks) survive. When the fault ends, the node boots with the same files, daemons and exec lines as at the start of the lab, and answers packets of old connections with a reset. With the containerlab driver, a link interface keeps its counters, ethtool settings and XDP programs. In an [existing lab](../guides/existing-labs.md#stop-a-node), all files survive.',
   schema,
   dropsCarrier: true,
   example: 'node-stop: { node: fw-a }',
@@ -32,14 +38,10 @@ export const nodeStop: NodeFaultKind<NodeStopParams> = {
   },
   validateNode,
   needsBlockDisks: ({ unsynced }) => unsynced === 'lose',
-  checkSupport: ({ unsynced }, { driver }) => {
-    if (driver === 'attach') {
-      return 'is not supported, because a restarted container loses its links and chaos did not create the links of this lab. Use node-pause instead';
-    }
-    return unsynced === 'lose' && driver !== 'netns'
+  checkSupport: ({ unsynced }, { driver }) =>
+    unsynced === 'lose' && driver !== 'netns'
       ? "with 'unsynced: lose' is not supported in containers, which share one page cache. Use --driver netns"
-      : undefined;
-  },
+      : undefined,
   load: async () => (await import('./node-stop-runtime.ts')).injectNodeStop,
 };
 

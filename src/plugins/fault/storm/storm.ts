@@ -7,6 +7,8 @@ import {
   type DesiredEffect,
   type WireDirection,
 } from '../../../model/desired-state/desired-effect.ts';
+import type { ParamRejection } from '../../../input/scenario/rejection.ts';
+import type { Topology } from '../../../model/topology/topology.ts';
 import type { WireFaultKind } from '../fault.ts';
 import { buildArpFrame } from '../../../model/desired-state/frames/arp.ts';
 import {
@@ -23,6 +25,7 @@ const FRAME_TYPES = ['broadcast', 'multicast', 'unknown-unicast', 'arp'] as cons
  * far higher.
  */
 const MAX_FRAMES_PER_SECOND = 50_000;
+const MAX_FRAMES_PER_SECOND_IN_EXISTING_LAB = 10_000;
 
 const schema = z
   .strictObject({
@@ -33,7 +36,7 @@ const schema = z
         'frame type: `broadcast` (default), `multicast` (to a group without members), `unknown-unicast` (to an address that no switch has learned) or `arp` (requests for consecutive addresses)',
       ),
     rate: rate({ min: 1, max: MAX_FRAMES_PER_SECOND }).describe(
-      'frames per second, with [random spacing](faults.md#faults-that-send-frames)',
+      'frames per second, with [random spacing](faults.md#faults-that-send-frames); at most 10k/s in an existing lab',
     ),
     size: size({ min: MIN_ETHERNET_FRAME_BYTES, max: MAX_ETHERNET_FRAME_BYTES })
       .default(MIN_ETHERNET_FRAME_BYTES)
@@ -74,7 +77,7 @@ export const storm: WireFaultKind<StormParams> = {
     return `${of} storm, ${formatQuantity({ dimension: 'rate', value: perSecond })}, ${frameSize} frames`;
   },
   canCauseStorm: true,
-  resolve: (params, { topology }) => validateLoopRates(findRingLinks(topology)) ?? { params },
+  resolve: (params, { topology }) => validateLab(params, topology) ?? { params },
   getMaxDuration: ({ atMostNs }) => ({
     ns: atMostNs,
     hint: (stepDuration) => `to allow a longer storm, set at-most: ${stepDuration}`,
@@ -90,6 +93,17 @@ export const storm: WireFaultKind<StormParams> = {
     { ...span, wants: [{ ...buildEffect(params, direction, fault), spacingSeed: random.next() }] },
   ],
 };
+
+function validateLab({ perSecond }: StormParams, topology: Topology): ParamRejection | undefined {
+  if (topology.attached === undefined) return validateLoopRates(findRingLinks(topology));
+  if (perSecond <= MAX_FRAMES_PER_SECOND_IN_EXISTING_LAB) return undefined;
+  const expected = `at most ${formatQuantity({ dimension: 'rate', value: MAX_FRAMES_PER_SECOND_IN_EXISTING_LAB })}`;
+  return {
+    message: 'the rate is too high for an existing lab, whose machine may run other labs',
+    expected,
+    path: ['rate'],
+  };
+}
 
 function buildEffect(
   params: StormParams,

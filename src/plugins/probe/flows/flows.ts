@@ -42,9 +42,11 @@ export function withFlowSignals(
   if (flows === undefined) return signals;
   const { resolutionNs } = signals.find(({ timing }) => timing === 'answered')!;
   const about = 'with `flows`: percentage of the flows whose packet or request of this moment failed';
+  // A measure cannot name one of several receivers.
+  const role = id.includes('.') ? {} : ({ role: 'convergence' } as const);
   return [
     // The log has one result for each round, from which the evaluator cannot compute the loss of single packets.
     ...signals.map((signal): SignalSpec => (signal.timing === 'loss' ? { ...signal, timing: 'per-second' } : signal)),
-    { path: `${id}.hit`, about, valueType: 'ratio', unit: '%', resolutionNs },
+    { path: `${id}.hit`, about, valueType: 'ratio', unit: '%', resolutionNs, ...role },
   ];
 }

@@ -111,7 +111,7 @@ export const path: ProbeKind<PathParams> = {
   },
   validate(params, topology) {
     if (topology.attached !== undefined) {
-      return `the path probe is not supported in an existing lab, because chaos cannot trace packets on links that it did not create; use 'udp'`;
+      return `the path probe is not supported in an existing lab, because chaos cannot trace packets on links that it did not create; use 'udp' with 'flows'`;
     }
     const receivers = getReceivers(params);
     if (receivers.length > 1 && params.address === undefined) {

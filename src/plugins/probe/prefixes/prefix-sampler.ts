@@ -14,6 +14,8 @@ export interface PrefixSamplerOptions {
   readonly maxGroups: number;
   /** The longest time for which a sample waits for the end of a sweep. */
   readonly maxHoldNs: number;
+  /** Set if some routes are unknown. Each prefix is then a group of its own. */
+  readonly hasHiddenRoutes?: boolean;
 }
 
 export interface Ping {
@@ -75,6 +77,8 @@ export class PrefixSampler {
     this.#range = range;
     this.#options = options;
     this.#groups = new PrefixGroups(range.count);
+    for (let prefix = 0; options.hasHiddenRoutes && prefix < range.count; prefix++)
+      this.#groups.move(prefix, 'untested', String(prefix));
     const empty = new RouteSet();
     this.#routeSets = Array.from({ length: range.count }, () => empty);
     this.#held = new HeldSamples(range.count, options.maxHoldNs, options.timeoutNs + 2 * options.intervalNs);

@@ -5,6 +5,7 @@ import { retryAfterRestart } from '../packets/restart-runtime.ts';
 import { getResultDelayNs } from '../packets/tracker-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import { EchoSocket } from './echo-socket-runtime.ts';
+import { isVendor } from '../../observe/vendor-nodes.ts';
 import { PrefixSampler } from './prefix-sampler.ts';
 import { getRange, toEndpoints, type PrefixesParams } from './prefixes.ts';
 import { SamplePublisher } from './sample-publisher-runtime.ts';
@@ -23,7 +24,8 @@ export const startPrefixes: StartProbe<PrefixesParams> = async (params, ok, cont
   const range = getRange(params, lab.topology);
   const intervalNs = NS_PER_S / params.rate;
   const maxPackets = Math.floor(MAX_PACKETS_PER_S / params.rate);
-  const sweepPackets = Math.min(MAX_SWEEP_PACKETS, maxPackets);
+  const hasHiddenRoutes = lab.topology.nodes.some(isVendor);
+  const sweepPackets = hasHiddenRoutes ? range.count : Math.min(MAX_SWEEP_PACKETS, maxPackets);
   const sweepNs = Math.ceil(range.count / sweepPackets) * intervalNs;
   const maxHoldNs = MIN_HOLD_NS + MAX_SWEEP_FACTOR * sweepNs + params.timeout;
   const sampler = new PrefixSampler(range, {
@@ -32,12 +34,13 @@ export const startPrefixes: StartProbe<PrefixesParams> = async (params, ok, cont
     sweepPackets,
     maxGroups: maxPackets,
     maxHoldNs,
+    hasHiddenRoutes,
   });
   const publisher = new SamplePublisher(params, sweepNs, ok, context);
   const feed = context.openFeed(maxHoldNs + getResultDelayNs(params));
   const from = lab.node(params.from);
   const socket = new EchoSocket(from, resolveSocketPath(lab, toEndpoints(params, range), 0), linkNamespace.now());
-  await linkNamespace.watchRoutes('announced');
+  if (!hasHiddenRoutes) await linkNamespace.watchRoutes('announced');
 
   const state = { isBound: false, hasRouteChanges: false, isStopped: false, publishedNs: -Infinity };
   const stopRebinding = retryAfterRestart(from, () => socket.bind(), context);
@@ -65,7 +68,7 @@ export const startPrefixes: StartProbe<PrefixesParams> = async (params, ok, cont
 
   return {
     onReport(report) {
-      if (report.type !== 'routes') return;
+      if (report.type !== 'routes' || hasHiddenRoutes) return;
       state.hasRouteChanges = true;
       sampler.onRoutes(report, linkNamespace.now());
     },

@@ -9,14 +9,16 @@ import type { ParamRejection } from '../../../input/scenario/rejection.ts';
 import { NS_PER_S, count, rate } from '../../../input/scenario/units.ts';
 import { getAnnouncedPrefixes } from '../../../model/service/daemons/bird-announcer.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
-import { listNodeNames, validateNodeNames } from '../../observe/topology-queries.ts';
+import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { validateEndpoints, type ProbeEndpoints } from '../endpoints.ts';
 import {
+  MAX_PACKETS_PER_S,
   PACKET_SIGNAL_LABELS,
   PACKET_SIGNAL_PREFERENCES,
   packetProbeShape,
   trackerSignals,
 } from '../packets/packets.ts';
+import { isVendor } from '../../observe/vendor-nodes.ts';
 import type { ProbeKind } from '../probe.ts';
 
 const schema = z.strictObject({
@@ -74,9 +76,10 @@ export const prefixes: ProbeKind<PrefixesParams> = {
     },
   ],
   validate: (params, topology) =>
-    validateRange(params, topology) ?? validateEndpoints(toEndpoints(params, getRange(params, topology)), topology),
-  // The probe groups the prefixes by their routes in all nodes.
-  getKernelNodes: (_, topology) => ({ '': listNodeNames(topology) }),
+    validateRange(params, topology) ??
+    validateHiddenRoutes(params, topology) ??
+    validateEndpoints(toEndpoints(params, getRange(params, topology)), topology),
+  getKernelNodes: ({ from }) => ({ from: [from] }),
   load: async () => (await import('./prefixes-runtime.ts')).startPrefixes,
 };
 
@@ -89,6 +92,17 @@ export function getRange(params: PrefixesParams, { nodes }: Topology): PrefixRan
 
 export function toEndpoints({ from, source, vrf }: PrefixesParams, range: PrefixRange): ProbeEndpoints {
   return { from, to: range.getHost(0), source, vrf };
+}
+
+/** The probe cannot group prefixes by the routes of a vendor node, so it pings all of them in every sample. */
+function validateHiddenRoutes(params: PrefixesParams, topology: Topology): ParamRejection | undefined {
+  const { count: prefixCount } = getRange(params, topology);
+  if (!topology.nodes.some(isVendor) || prefixCount * params.rate <= MAX_PACKETS_PER_S) return undefined;
+  return {
+    message: `in a lab with vendor nodes, every sample pings all ${prefixCount} prefixes, which is ${prefixCount * params.rate} packets per second`,
+    expected: `at most ${MAX_PACKETS_PER_S}`,
+    hint: "lower 'rate', or test fewer prefixes with 'count' and 'first'",
+  };
 }
 
 function validateRange(params: PrefixesParams, topology: Topology): ParamRejection | undefined {

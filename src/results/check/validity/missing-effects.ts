@@ -88,6 +88,11 @@ export function findEscapedFrames(
         `frames on ${path} (n = ${bypassed}) may have bypassed the fault; the node can send frames around nftables or qdiscs, as XDP, tc redirects and some raw sockets do; use a black hole, or the other direction`,
       );
     }
+    if (measurement.raised === true) {
+      reasons.add(
+        `link ${link} regained its carrier before the fault ended, because a node brought its port up; use a black hole`,
+      );
+    }
     if (relay !== undefined) {
       reasons.add(`${relay}, so packets may have crossed the partition; add the node to one side`);
     }

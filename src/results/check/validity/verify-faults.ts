@@ -167,13 +167,15 @@ function findIncompleteFaults(
   faults: readonly FaultResult[],
 ): readonly StepProblem[] {
   const measurements = selectEvents(events, 'dose').filter(
-    ({ undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay }) =>
-      undecided + routed + misdirected + bypassed > 0 || relay !== undefined,
+    ({ undecided = 0, routed = 0, misdirected = 0, bypassed = 0, relay, raised }) =>
+      undecided + routed + misdirected + bypassed > 0 || relay !== undefined || raised === true,
   );
   return faults.flatMap(({ step, index, kind }) => {
     const own = measurements.filter((event) => event.step === step && event.fault === index);
     // For the other frames, chaos does not know whether the fault should have stopped them.
-    const isCertain = own.some(({ routed = 0, misdirected = 0 }) => routed + misdirected > 0);
+    const isCertain = own.some(
+      ({ routed = 0, misdirected = 0, raised }) => routed + misdirected > 0 || raised === true,
+    );
     return findEscapedFrames(kind, own, run.plan.topology).map((reason): StepProblem => ({
       type: isCertain ? 'wrong-effect' : 'unverified',
       step,

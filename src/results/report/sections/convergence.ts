@@ -24,8 +24,8 @@ import type { ReportConvergence, ReportFlow, ReportPhase, ReportTables } from '.
 const MAX_EVENTS = 100;
 
 /**
- * Builds the report's routing convergence section. Returns undefined if the run observed neither forwarding tables nor
- * the path of a probe flow, or if it had no convergence events.
+ * Builds the report's routing convergence section. Returns undefined if the run had no convergence events, or if it
+ * has no `routes` observer, no `path` probe and no convergence measure for a probe with `flows`.
  */
 export function buildConvergenceReport(
   plan: Plan,
@@ -35,7 +35,10 @@ export function buildConvergenceReport(
   const { histories, routing } = context;
   const flowProbeIds = plan.probes.map(({ id }) => id).filter((id) => histories.has(`${id}.answered`));
   const routeObserverIds = listRouteObservers(plan.observers).filter((id) => histories.has(`${id}.black-holes`));
-  if (routeObserverIds.length === 0 && !flowProbeIds.some((id) => histories.has(`${id}.way`))) return undefined;
+  const showsConvergence = (id: string): boolean =>
+    histories.has(`${id}.way`) ||
+    (histories.has(`${id}.hit`) && plan.measures.some(({ form, text }) => form === 'convergence' && text === id));
+  if (routeObserverIds.length === 0 && !flowProbeIds.some(showsConvergence)) return undefined;
   const allEvents = routing().events;
   if (allEvents.length === 0) return undefined;
   const longestEvents = allEvents

@@ -1,4 +1,11 @@
 import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { uniformInt } from 'pure-rand/distribution/uniformInt';
+import { mersenne } from 'pure-rand/generator/mersenne';
 import { useDockerMachine, type MachineCommandResult } from '../machine-with-docker.ts';
 import { assertRunPassed } from '../../run/assert-run-passed.ts';
 import { LAB, prepareVendorLab, readMachineState } from './vendor-lab.ts';
@@ -11,6 +18,7 @@ interface ReportFields {
   readonly dose: { readonly outcome: string; readonly problems: readonly string[] };
   readonly clean: { readonly outcome: string; readonly left: readonly string[] };
   readonly notes: readonly string[];
+  readonly checks: readonly { readonly name: string; readonly outcome: string }[];
   readonly run: { readonly driver: string };
   readonly faults: readonly {
     readonly step: string;
@@ -41,6 +49,10 @@ describe('an existing lab', function () {
     const script = `mkdir -p /root/labs && cd /root/labs && cp -r ${FIXTURES}/ring . && cd ring &&
       CLAB_VERSION_CHECK=disable $(ls -d /opt/cache/chaos/containerlab/*/containerlab) deploy --topo ring.clab.yml`;
     await runOk('sh', '-c', script);
+    await waitForOspf();
+  }
+
+  async function waitForOspf(): Promise<void> {
     for (const node of NODES) {
       const countNeighbors = `vtysh -c "show ip ospf neighbor" 2>/dev/null | grep -c Full`;
       const waitForNeighbors = `until [ "$(docker exec clab-ring-${node} sh -c '${countNeighbors}')" = 2 ]; do sleep 1; done`;
@@ -61,8 +73,9 @@ describe('an existing lab', function () {
   const STATE_COMMANDS: Readonly<Record<string, string>> = {
     rules: 'nft -s list ruleset',
     queues: 'tc qdisc show',
-    links: 'ip -d link show',
-    addresses: 'ip address show',
+    // A peer has a new network namespace after its boot. A boot also changes the order of the interfaces.
+    links: 'ip -o -d link show | sed "s/ link-netnsid [0-9]*//" | sort',
+    addresses: 'ip -o address show | sort',
     // One line per route. OSPF routes are skipped, because they and their next hops may still be arriving.
     routes: 'ip -o route show table all | grep -v "proto ospf" | sort',
     policy: 'ip rule show',
@@ -137,6 +150,130 @@ describe('an existing lab', function () {
     assert.ok((silent[0]?.hit ?? 0) >= 7, JSON.stringify(silent));
     assert.deepEqual(await readNodeState(), initialState);
     assert.deepEqual(await machine().readState(), machineBefore);
+  });
+
+  it('gives the same verdicts as namespaces for a carrier loss, a flap, a stopped router and a storm', async () => {
+    const result = await machine().chaos('run', `${FIXTURES}/cables.yml`, '--out', '/root/cables');
+    const report = await readReport('/root/cables');
+    const listOutcomes = ({ checks }: ReportFields) => checks.map(({ name, outcome }) => [name, outcome]);
+    const expected = listOutcomes(runInNamespaces('cables.yml'));
+    assert.deepEqual(
+      expected,
+      expected.map(([name]) => [name, name?.startsWith('wrong:') ? 'fail' : 'pass']),
+    );
+    // Only namespaces have the built-in check of restarted daemons.
+    assert.deepEqual(
+      listOutcomes(report),
+      expected.filter(([name]) => name !== 'stopped programs restart'),
+      result.output,
+    );
+    assert.deepEqual([report.dose.problems, report.clean.left], [[], []]);
+    assert.deepEqual(await readNodeState(), initialState);
+  });
+
+  function runInNamespaces(scenario: string): ReportFields {
+    const directory = mkdtempSync(join(tmpdir(), 'attach-'));
+    try {
+      cpSync(join(import.meta.dirname, 'ring'), join(directory, 'ring'), { recursive: true });
+      const text = readFileSync(join(import.meta.dirname, scenario), 'utf8');
+      writeFileSync(join(directory, scenario), text.replace('{ attach: ring }', 'ring/ring.clab.yml'));
+      const main = join(import.meta.dirname, '../../../../dist/cli/main.js');
+      spawnSync(process.execPath, [main, 'run', scenario, '--out', 'run'], { cwd: directory });
+      return JSON.parse(readFileSync(join(directory, 'run/report.json'), 'utf8')) as ReportFields;
+    } finally {
+      rmSync(directory, { recursive: true, force: true });
+    }
+  }
+
+  /** The kills come up to `withinMs` after a line of the output, so that they meet every phase on any machine. */
+  const MOMENTS = [
+    { after: /r2: stopped/u, withinMs: 300 },
+    { after: /before the power-off/u, withinMs: 3000 },
+    { after: /starting 4 nodes/u, withinMs: 3000 },
+    { after: /r2: powered on/u, withinMs: 1000 },
+    { after: /fault +flap/u, withinMs: 1500 },
+  ];
+  const VICTIMS = ['every process', 'the runner', 'the engine', 'the runner with Ctrl-C'] as const;
+  const KILL_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 2);
+
+  for (let seed = 0; seed < KILL_COUNT; seed++) {
+    const [victim, moment] = [VICTIMS[seed % VICTIMS.length], MOMENTS[seed % MOMENTS.length]];
+    const delayMs = uniformInt(mersenne(seed + 1), 0, moment.withinMs);
+    it(`works and is unchanged after a kill of ${victim}, ${delayMs} ms after '${moment.after.source}'`, async () => {
+      const readSwitch = (): Promise<string> =>
+        inNode(
+          'sw',
+          'ip -o -4 address show; ip -o link show master br0 | cut -d" " -f2; nft list tables | grep -v "ip nat" || true',
+        );
+      const before = [await readSwitch(), await runOk('ls', '/run/netns')];
+      const run = machine().startRun(`${FIXTURES}/kills.yml`, '--out', `/root/kill-${seed}`);
+      await run.waitForOutput(moment.after);
+      await sleep(delayMs);
+      const pattern = victim === 'the engine' ? '[e]ngine-main' : '[e]ngine-main|[w]atchdog-main|[m]ain.js run';
+      if (victim.startsWith('the runner')) await run.signal(victim === 'the runner' ? 'SIGKILL' : 'SIGINT');
+      else await runOk('sh', '-c', `pids=$(pgrep -f '${pattern}'); kill -STOP $pids; kill -KILL $pids || true`);
+      await run.ended;
+      if (victim === 'every process') assertExitCode(await machine().chaos('cleanup'), 0);
+      await runOk('timeout', '300', 'sh', '-c', 'while pgrep -f [w]atchdog-main; do sleep 0.5; done');
+      await waitForOspf();
+      await runOk('ip', 'netns', 'exec', 'clab-ring-r2', 'ip', 'link', 'show', 'eth1');
+      assert.deepEqual(await readNodeState(), initialState);
+      assert.deepEqual([await readSwitch(), await runOk('ls', '/run/netns')], before);
+    });
+  }
+
+  async function runStep(name: string, ...steps: readonly string[]): Promise<MachineCommandResult> {
+    const timeline = steps.map((step, i) => `  - { id: s${i}, ${step} }`).join('\n');
+    const observe = 'observe: { load: { traffic: {} } }';
+    await machine().write(
+      `/root/${name}.yml`,
+      `name: ${name}\nlab: { attach: ring }\n${observe}\ntimeline:\n${timeline}\nrecovery: 1s\n`,
+    );
+    const result = await machine().chaos('run', `/root/${name}.yml`, '--out', `/root/${name}`);
+    return { ...result, output: result.output.replaceAll(/\s+/gu, ' ') };
+  }
+
+  it('is not stopped with unsaved configuration, and keeps the addresses of a script @extended', async () => {
+    await inNode(
+      'r2',
+      `ip address add 192.0.2.77/32 dev lo; ip route add 198.51.100.0/24 via 10.0.12.1
+      ip link add d0 up type dummy; vtysh -c configure -c 'interface eth1' -c 'ip ospf cost 77'`,
+    );
+    const refused = await runStep('unsaved', 'at: 0s, for: 1s, node-stop: { node: r2 }');
+    assertExitCode(refused, 64);
+    assert.match(
+      refused.output,
+      /unsaved\.yml:5:\d+: step 's0': stopping 'r2' loses .*: FRR's 'ip ospf cost \.\.\.', interface d0 hint/u,
+    );
+    const allowed = await runStep('allowed', 'at: 0s, for: 1s, node-stop: { node: r2, unsaved: lose }');
+    assertExitCode(allowed, 0);
+    assert.match(allowed.output, /warning: stopping 'r2' loses/u);
+    await inNode('r2', 'ip route del 198.51.100.0/24 via 10.0.12.1 && ip address del 192.0.2.77/32 dev lo');
+    await waitForOspf();
+    assert.deepEqual(await readNodeState(), initialState);
+  });
+
+  it('cannot pass if a node raises its port during a carrier loss, and keeps a storm inside', async () => {
+    await inNode('sw', 'ip link set eth0 master br0');
+    // The machine counts the frames that reach the management network.
+    const bridge = (await runOk('sh', '-c', 'ls -d /sys/class/net/br-*')).trim();
+    const readReceived = async (): Promise<number> =>
+      Number(await runOk('sh', '-c', `cat ${bridge}/brif/*/../statistics/rx_packets`));
+    const receivedBefore = await readReceived();
+    const raise = "exec: { node: [r1, r3], argv: [sh, -c, 'ip link set eth1 up; ip link set eth2 up'], undo: [] }";
+    const result = await runStep(
+      'raised',
+      "at: 0s, for: 2s, storm: { end: 'r1:eth3', direction: out, rate: 1000/s }",
+      'at: 0s, until: s2.end, carrier-loss: { link: r1~r3 }',
+      `at: 1s, for: 4s, ${raise}`,
+    );
+    const received = (await readReceived()) - receivedBefore;
+    await inNode('sw', 'ip link set eth0 nomaster');
+    assertExitCode(result, 2);
+    assert.match(result.output, /'s1' could not be verified: link r1~r3 regained its carrier/u);
+    assert.ok(received < 100, String(received));
+    await waitForOspf();
+    assert.deepEqual(await readNodeState(), initialState);
   });
 
   it('is left alone by a run that deploys and destroys a lab with vendor nodes', async () => {

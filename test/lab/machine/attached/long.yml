@@ -17,5 +17,7 @@ timeline:
       - drop: { link: r2~r3, protocol: ospf-hello }
       - route: { node: r1, black-hole: 198.51.100.0/24 }
       - pause: { node: r2, service: staticd }
+      - carrier-loss: { link: r1~sw }
+      - node-stop: { node: sw }
 
 recovery: 1s

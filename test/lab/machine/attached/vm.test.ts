@@ -84,7 +84,7 @@ describe('a lab with QEMU guests behind the datapath of vrnetlab @extended', fun
       assert.equal(await readDatapaths(), before);
     });
 
-    it('rejects link-down faults, because the guest keeps its carrier', async () => {
+    it('rejects admin-down, because the guest keeps its carrier', async () => {
       await inNode('h1', 'ip link set eth1 down');
       const seen = await inNode('vm1', 'cat /sys/class/net/eth1/carrier; cli cat /sys/class/net/eth0/carrier');
       await inNode('h1', 'ip link set eth1 up');
@@ -97,9 +97,31 @@ describe('a lab with QEMU guests behind the datapath of vrnetlab @extended', fun
       assertResult(
         await machine.chaos('run', scenario),
         64,
-        /case\.yml:6:11: .* admin-down would not reach 'vm1', because a VM does not see its carrier drop \(use black-hole/u,
+        /case\.yml:6:11: .* admin-down would not reach 'vm1', because a VM does not see the interfaces of its container \(use carrier-loss/u,
         /admin-down would not reach 'hidden'/u,
       );
+    });
+
+    it('takes the carrier from both guests, and stops a guest and waits for its health check', async () => {
+      const before = await readDatapaths();
+      await assertPasses(`${LAB}/cables.yml`);
+      assert.equal(await readDatapaths(), before);
+      assert.equal(await runOk('docker ps -q --filter health=healthy | wc -l'), '2\n');
+    });
+
+    it('gives the guests their carrier back after chaos is killed', async () => {
+      const readCarriers = async (): Promise<string> =>
+        (await inNode('vm1', 'cli cat /sys/class/net/eth1/carrier')) +
+        (await inNode('vm2', 'cli cat /sys/class/net/eth0/carrier'));
+      const timeline = '[{ id: cut, at: 0s, for: 10m, carrier-loss: { link: vm1~vm2 } }]';
+      await machine.write(`${LAB}/long.yml`, `name: long\nlab: { attach: vms }\ntimeline: ${timeline}\n`);
+      const run = machine.startRun(`${LAB}/long.yml`, '--out', `${LAB}/long.run`);
+      await run.waitForOutput(/fault +cut/u);
+      while ((await readCarriers()) !== '0\n0\n');
+      await run.signal('SIGKILL');
+      await run.ended;
+      assertResult(await machine.chaos('cleanup'), 0);
+      assert.equal(await readCarriers(), '1\n1\n');
     });
 
     it('restores the datapath after chaos is killed', async () => {

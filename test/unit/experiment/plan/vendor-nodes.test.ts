@@ -170,7 +170,10 @@ describe('a plan for a lab with vendor nodes', () => {
 
   it('rejects a fault that would not reach the system in a vendor node', () => {
     for (const [fault, pattern] of [
-      ['admin-down: { end: "xr:Gi0/0/0/2" }', /^7:11 .*VM does not see its carrier drop \(use black-hole/u],
+      [
+        'admin-down: { end: "xr:Gi0/0/0/2" }',
+        /^7:11 .*VM does not see the interfaces of its container \(use carrier-loss/u,
+      ],
       ['admin-down: { end: "frr:eth1" }', /would not reach 'xr'/u],
       ['kill: { node: xr, process: qemu }', /not on the VM in it/u],
       ['route: { node: srl, black-hole: 10.0.0.0/24 }', /not on the vendor's system/u],

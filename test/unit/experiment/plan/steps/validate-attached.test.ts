@@ -43,7 +43,7 @@ function createAttachedLab(): Topology {
 function planFault(fault: string, lab = createAttachedLab()): Plan {
   const text = `name: running
 lab: { attach: pair }
-probes: { p: { icmp: { from: a, to: b, address: 10.0.0.2 } } }
+probes: { p: { icmp: { from: a, to: 10.0.0.2 } } }
 ready: { within: 1s, that: p.ok }
 timeline:
   - { id: one, at: 1s, for: 1s, ${fault} }
@@ -71,25 +71,23 @@ describe('a plan for an existing lab', () => {
       'black-hole: { link: a~b }',
       'kill: { node: a, service: bgpd }',
       'pause: { node: b, service: bgpd }',
+      'carrier-loss: { link: a~b }',
+      'node-stop: { node: a }',
     ])
       assert.equal(getErrors(fault), '', fault);
   });
 
   it('rejects faults that need control from outside a node, and names them', () => {
     for (const [fault, reason] of [
-      [
-        'carrier-loss: { link: a~b }',
-        /carrier-loss is not supported: .*remove the carrier from outside a node.*admin-down/,
-      ],
+      ["carrier-loss: { end: 'a:eth1' }", /carrier-loss cannot affect only one end, .*\(use link: a~b\)/],
       [
         "storm: { end: 'a:eth1', direction: out, of: broadcast, rate: 100/s }",
-        /storm is not supported: chaos cannot inject packets/,
+        /storm could leave the lab at a:eth2: sw is not a container/,
       ],
       [
         'rogue-vrrp: { link: a~b, toward: b, group: 51, source: 10.0.0.9, addresses: 10.0.0.1 }',
         /rogue-vrrp is not supported: chaos cannot inject packets/,
       ],
-      ['node-stop: { node: a }', /node-stop is not supported, because a restarted container loses its links/],
       [
         'clock-skew: { node: a, service: bgpd, ahead: 1h }',
         /clock-skew is not supported, .*a daemon that is already running/,
@@ -97,6 +95,38 @@ describe('a plan for an existing lab', () => {
       ['kill: { node: sw, process: x }', /kill cannot be applied to 'sw', which is not a container/],
     ] as const)
       assert.match(getErrors(fault), reason, fault);
+  });
+
+  it('accepts a storm with a bounded rate, if all links stay in the lab', () => {
+    const lab = createAttachedLab();
+    Object.assign(lab.attached!, { limits: [] });
+    assert.equal(getErrors('storm: { link: a~b, rate: 10k/s }', lab), '');
+    assert.match(getErrors('storm: { link: a~b, rate: 11k/s }', lab), /rate is too high for an existing lab/);
+  });
+
+  it('stops a vendor node only if the step allows the loss of its unsaved configuration', () => {
+    const lab = createAttachedLab();
+    Object.assign(lab.nodes[1]!, { vendor: 'container' });
+    assert.match(
+      getErrors('node-stop: { node: b }', lab),
+      /would lose any unsaved configuration of the vendor node 'b'/,
+    );
+    assert.equal(getErrors('node-stop: { node: b, unsaved: lose }', lab), '');
+  });
+
+  it('rejects the stop of a container that could not come back', () => {
+    const lab = createAttachedLab();
+    Object.assign(lab.attached!.nodes[0]!, { stopProblem: 'it has auto-remove' });
+    assert.match(getErrors('node-stop: { node: a, unsaved: lose }', lab), /cannot stop 'a': it has auto-remove/);
+  });
+
+  it('rejects a carrier loss that would not reach a VM, but no other fault on its link', () => {
+    const lab = createAttachedLab();
+    Object.assign(lab.attached!, { limits: [{ end: 'b:eth1', bars: 'carrier', why: 'b has no monitor' }] });
+    for (const fault of ['carrier-loss: { link: a~b }', 'node-stop: { node: a }'])
+      assert.match(getErrors(fault, lab), /b has no monitor/, fault);
+    for (const fault of ['impair: { link: a~b, delay: 1ms }', 'node-stop: { node: b }'])
+      assert.equal(getErrors(fault, lab), '', fault);
   });
 
   it("rejects faults on the processes of a node that shares the machine's network", () => {
