@@ -1,6 +1,7 @@
 import type { StartedLab } from '../../lab/drivers/lab.ts';
 import { findInterface } from '../../plugins/fault/node/find-interface-runtime.ts';
-import { endpointName, getDeviceName, listEndpoints } from '../../model/topology/topology.ts';
+import { endpointName, getDeviceName, listEndpoints, type TopologyEndpoint } from '../../model/topology/topology.ts';
+import type { FaultTarget } from '../../plugins/fault/planned-fault.ts';
 import type { UndoScope } from '../../lab/undo/journal.ts';
 import { saveInterface } from '../../lab/undo/network-state/save.ts';
 import { withNodeNetlink } from '../../lab/undo/network.ts';
@@ -34,10 +35,14 @@ export class NetworkRepair {
     }
   }
 
-  /** Call it before these interfaces go down. It also covers their peers, which lose carrier. */
-  async journal(endpoints: readonly string[], undo: UndoScope): Promise<void> {
-    const links = this.#lab.topology.links.map(({ a, b }) => [a, b].map(endpointName));
-    const affected = links.filter((ends) => ends.some((end) => endpoints.includes(end))).flat();
+  /** Call it before these interfaces go down, or these nodes stop. It also covers their peers, which lose carrier. */
+  async journal({ endpoints, nodes = [] }: FaultTarget, undo: UndoScope): Promise<void> {
+    const isTarget = (end: TopologyEndpoint): boolean =>
+      endpoints.includes(endpointName(end)) || nodes.includes(end.node);
+    const affected = this.#lab.topology.links
+      .flatMap(({ a, b }) => ([a, b].some(isTarget) ? [a, b] : []))
+      .filter(({ node }) => !nodes.includes(node))
+      .map(endpointName);
     for (const endpoint of [...affected.filter((end) => !endpoints.includes(end)), ...endpoints]) {
       const repair = this.#repairs.get(endpoint);
       const role = endpoints.includes(endpoint) ? 'target' : 'peer';

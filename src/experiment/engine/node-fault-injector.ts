@@ -141,7 +141,7 @@ export class NodeFaultInjector {
         signal.throwIfAborted();
         this.#context.beforeFault(node, fault);
         if (dropsCarrier(fault))
-          await this.#networkRepair?.journal(fault.target.endpoints, journal.scope(REPAIR_JOURNAL_OWNER, signal));
+          await this.#networkRepair?.journal(fault.target, journal.scope(REPAIR_JOURNAL_OWNER, signal));
         const message = await startNodeFault({
           fault,
           allNodes: parts.map((part) => part.node),

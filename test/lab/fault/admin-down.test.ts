@@ -55,7 +55,7 @@ class FaultHarness {
     const { signal } = new AbortController();
     const verifyEffect = (check: EffectCheck): void => void this.effectChecks.push(check);
     this.#repair ??= new NetworkRepair(lab);
-    await this.#repair.journal(fault.target.endpoints, this.journal.scope(REPAIR_JOURNAL_OWNER, signal));
+    await this.#repair.journal(fault.target, this.journal.scope(REPAIR_JOURNAL_OWNER, signal));
     const undo = this.journal.scope(owner, signal);
     return startNodeFault({ fault, lab, undo, signal, now: () => 0, verifyEffect });
   }

@@ -17,7 +17,7 @@ import {
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import { listStoppedNodes } from '../../../experiment/plan/steps/fault-scope.ts';
 import { CHANGE_KIND, listFileChanges, type DockerFileChange } from './file-changes.ts';
-import { listNodesWithAllowedLoss } from './check-node-stops.ts';
+import { withoutBootState } from './boot-state.ts';
 import { createDockerClient } from '../../../lab/undo/docker.ts';
 import {
   formatAddressSettings,
@@ -326,39 +326,6 @@ function findFloatingAddresses(before: readonly LabSnapshot[], after: readonly L
   return new Set(removed?.filter((address) => added?.includes(address)));
 }
 
-/** The kernel and Docker choose these anew at each boot: MAC addresses with their IPv6 addresses, indexes and IDs. */
-const BOOT_SPECIFIC_LINE = /^\S+: (?:address|link_index) |^fe80::|^\S+: port of bridge (?:no|id) /u;
-
-/**
- * Removes from the nodes that a run stops what every boot changes. If a step allows a node to lose its configuration,
- * only the container and the existence of its links count.
- */
-function withoutBootState(snapshot: LabSnapshot, steps: Plan['steps']): LabSnapshot {
-  const [stopped, allowed] = [listStoppedNodes(steps), listNodesWithAllowedLoss(steps)];
-  const normalize = (name: string, node: NodeSnapshot): NodeSnapshot => {
-    const container = (node['container'] ?? []).map((line) => line.replace(/, pid \d+$/u, ''));
-    if (allowed.includes(name))
-      return {
-        container,
-        links: (node['links'] ?? [])
-          .filter((line) => /^\S+: link_index /u.test(line))
-          .map((line) => line.replace(/: .*/u, ' exists')),
-      };
-    const categories = Object.entries(node).map(([category, lines]) => {
-      // Docker's DNS server gets other ports.
-      const stable = lines.filter((line) => !BOOT_SPECIFIC_LINE.test(line) && !line.includes('127.0.0.11'));
-      return [
-        category,
-        category === 'mounts'
-          ? stable.map((line) => line.replace(/ - .*| (?:shared|master):\d+/gu, '')).sort()
-          : stable,
-      ] as const;
-    });
-    return { ...Object.fromEntries(categories), container };
-  };
-  return new Map([...snapshot].map(([name, node]) => [name, stopped.includes(name) ? normalize(name, node) : node]));
-}
-
 const SETTLE_TIMEOUT_MS = 3000;
 /** The daemons of a node that has just booted are still starting. */
 const BOOT_SETTLE_TIMEOUT_MS = 30_000;
@@ -372,7 +339,8 @@ export async function startLabChangeCheck(
   lab: AttachedLab,
   { topology, steps }: Pick<Plan, 'topology' | 'steps'>,
 ): Promise<() => Promise<readonly string[]>> {
-  const read = async (): Promise<LabSnapshot> => withoutBootState(await readLabSnapshot(lab, topology), steps);
+  const read = async (): Promise<LabSnapshot> =>
+    withoutBootState(await readLabSnapshot(lab, topology), { topology, steps });
   const before = [await read()];
   await sleep(POLL_INTERVAL_MS);
   before.push(await read());
