@@ -135,14 +135,14 @@ function changeLinks(
 async function keepManagementAddresses(docker: Docker, { container, management }: ContainerBoot): Promise<void> {
   const { Networks } = (await docker.getContainer(container.id).inspect()).NetworkSettings;
   for (const [name, IPAMConfig] of Object.entries(management)) {
-    const EndpointConfig = { IPAMConfig, Aliases: Networks[name]?.Aliases as string[] };
-    try {
-      await docker.getNetwork(name).connect({ Container: container.id, EndpointConfig });
-    } catch (error) {
-      // Docker accepts a fixed address only in a subnet that it has not chosen itself.
-      // It answers 403 if the container is already starting.
-      if (![400, 403].includes(dockerStatusCode(error) ?? 0)) throw error;
-    }
+    const { Aliases, DriverOpts, IPAMConfig: fixed } = (Networks[name] ?? {}) as Docker.EndpointSettings;
+    if (fixed?.IPv4Address) continue;
+    const request = { Container: container.id, EndpointConfig: { IPAMConfig, Aliases, DriverOpts } };
+    // Docker refuses a fixed address in a subnet that it has chosen itself. That must not prevent the boot.
+    await docker
+      .getNetwork(name)
+      .connect(request)
+      .catch(() => undefined);
   }
 }
 

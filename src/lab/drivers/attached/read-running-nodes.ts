@@ -15,6 +15,7 @@ import {
 } from '../../../model/topology/topology.ts';
 import { findVmPort } from '../../undo/qemu-monitor.ts';
 import { RECONFIGURE_WARNING, type LabContainer } from './find-lab-containers.ts';
+import { findStopProblem } from './find-stop-problem.ts';
 import { inspectLinks, type NodePids } from './inspect-links.ts';
 
 /** A lab that containerlab has deployed, with the Docker connection to reach it. */
@@ -60,7 +61,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     ...omitUndefined({
       devices: datapaths.get(name)?.devices,
       taps: datapaths.get(name)?.taps,
-      stopProblem: findStopProblem(name, settings, containers),
+      stopProblem: findStopProblem(name, pid, settings, containers),
     }),
     name,
     container: byNode.get(name)?.id ?? '',
@@ -82,22 +83,6 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     attached,
   };
   return { ...inspected, attached: { ...attached, limits: [...limits, ...findVmRestrictions(inspected, pids)] } };
-}
-
-function findStopProblem(
-  node: string,
-  settings: ReadonlyMap<string, Docker.HostConfig>,
-  containers: readonly LabContainer[],
-): string | undefined {
-  const own = containers.filter((each) => each.node === node);
-  const { AutoRemove, NetworkMode = '' } = settings.get(node) ?? {};
-  if (AutoRemove === true) return 'it has auto-remove, so Docker would delete it';
-  const modes = own.flatMap(({ id, name }) => [`container:${id}`, `container:${name}`]);
-  const isShared =
-    own.length > 1 ||
-    NetworkMode.startsWith('container:') ||
-    settings.values().some((other) => modes.includes(other.NetworkMode ?? ''));
-  return isShared ? 'it shares its network namespace with another container' : undefined;
 }
 
 /** Only QEMU's monitor can remove the carrier of a guest. */

@@ -158,13 +158,11 @@ function hasHostNetwork(pid: number): boolean {
 }
 
 async function readNetwork(node: string, pid: number): Promise<NodeSnapshot> {
-  const results = await Promise.all(
-    Object.entries(NETWORK_QUERIES).map(async ([category, query]) => {
-      const lines = query.parseOutput(await runInNetworkNamespace(node, pid, query.script));
-      return [category, lines] as const;
-    }),
-  );
-  return Object.fromEntries(results);
+  const queries = Object.entries(NETWORK_QUERIES);
+  // Starting a process from this large one costs more than most queries, so they share one shell.
+  const script = queries.map(([, query]) => `(${query.script})`).join(" && printf '\\0' && ");
+  const outputs = (await runInNetworkNamespace(node, pid, script)).split('\0');
+  return Object.fromEntries(queries.map(([category, { parseOutput }], i) => [category, parseOutput(outputs[i] ?? '')]));
 }
 
 /** Reads only the network settings that link faults change. */
