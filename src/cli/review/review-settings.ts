@@ -12,6 +12,11 @@ const between = (min: number, max: number): z.ZodType<number> =>
 const seedSchema = between(0, 1_000_000);
 
 export const reviewOptions = {
+  attach: { type: 'boolean', about: 'audit the running containerlab lab with this name, in real time' },
+  'lose-unsaved': {
+    type: 'boolean',
+    about: 'with --attach and --kind node-stop: also stop nodes that may lose unsaved configuration',
+  },
   lab: { type: 'string', value: 'PATH', about: 'the lab file in a directory or in a git revision' },
   'old-image': { ...imageOption, about: 'replace a node image in the old lab' },
   'new-image': { ...imageOption, about: 'replace a node image in the new lab' },
@@ -112,6 +117,6 @@ export function formatReviewCommand(args: ReviewArguments): readonly string[] {
     ...Object.entries(values).flatMap(([name, value]) =>
       [value ?? []].flat().flatMap((each) => [`--${name}`, String(each)]),
     ),
-    ...(args['allow-removed'] ? ['--allow-removed'] : []),
+    ...(['attach', 'lose-unsaved', 'allow-removed'] as const).flatMap((name) => (args[name] ? `--${name}` : [])),
   ];
 }

@@ -58,6 +58,8 @@ export interface LabVersion {
   readonly findSubmodule: (path: string) => string | undefined;
   /** Replaces the paths of a checkout with the names that the user knows. */
   readonly toUserText: (text: string) => string;
+  /** Set for a lab that is already running. */
+  readonly running?: Topology;
 }
 
 const MAX_LISTED_LABS = 5;

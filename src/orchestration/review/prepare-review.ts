@@ -67,6 +67,10 @@ export async function prepareReview(
 ): Promise<PreparedReview> {
   const topologies: Partial<Record<Side, Topology>> = {};
   for (const [side, version] of listSides(versions)) {
+    if (version.running !== undefined) {
+      topologies[side] = version.running;
+      continue;
+    }
     try {
       if (exists(version.file) && !isLabFile(version.file)) {
         throw new ChaosError(
@@ -80,7 +84,11 @@ export async function prepareReview(
       const { topology } = await target.installer(() => {
         const changes = { images: version.images, ...version.labKeys };
         const lab = readLab(version.file, {}, TRIAL_PLACE.driver, changes, target.host);
-        rejectVendorLab(lab.topology, 'a review needs the warp clock, which cannot run them');
+        rejectVendorLab(
+          lab.topology,
+          'a review needs the warp clock, which cannot run them',
+          'deploy the lab with containerlab, and run: chaos review --attach NAME',
+        );
         rejectForeignFiles(lab.topology, version);
         return lab;
       });

@@ -22,12 +22,14 @@ import { TRIAL_PLACE, type FinishedTrial, type TrialBatch } from '../trials/tria
 import type { LabVersion } from './lab-versions.ts';
 import type { ReviewTarget } from './prepare-review.ts';
 
+const RUNNING_LAB_PLACE = { ...TRIAL_PLACE, kernel: 'auto', clock: 'auto' } as const;
+
 export interface ReviewRunsOptions {
   readonly batch: TrialBatch;
   /** They identify the review that `resume` may continue. */
   readonly settings?: ReviewSettings;
   readonly versions: PerSide<
-    Pick<LabVersion, 'file' | 'images' | 'labKeys'> & Partial<Pick<LabVersion, 'isCommittedFile'>>
+    Pick<LabVersion, 'file' | 'images' | 'labKeys'> & Partial<Pick<LabVersion, 'isCommittedFile' | 'running'>>
   >;
   readonly target: ReviewTarget;
 }
@@ -86,7 +88,7 @@ export class ReviewRuns implements ReviewRunner {
     const scenario = readScenario(this.#render(side, draft), batch.directory.locate(`${draft.name}.yml`));
     const { sharedUntilMs, isPatient, searchesWorstCase } = draft;
     const settings = {
-      place: TRIAL_PLACE,
+      place: this.#options.versions[side]?.running ? RUNNING_LAB_PLACE : TRIAL_PLACE,
       noFaults: false,
       pauseAt: null,
       ...(searchesWorstCase && { searchesWorstCase }),
@@ -132,6 +134,7 @@ export class ReviewRuns implements ReviewRunner {
     } = draft;
     const { batch, versions, settings } = this.#options;
     const version = versions[side]!;
+    const attach = version.running?.attached?.lab;
     const file = toScenarioPath(batch.directory.path, version.file);
     const images = { ...(isMap(lab['images']) && lab['images']), ...version.images };
     const fullLab = { ...lab, file, ...version.labKeys, ...(Object.keys(images).length > 0 && { images }) };
@@ -139,7 +142,7 @@ export class ReviewRuns implements ReviewRunner {
     return formatScenarioYaml({
       name,
       about,
-      lab: Object.keys(fullLab).length === 1 ? file : fullLab,
+      lab: attach === undefined ? (Object.keys(fullLab).length === 1 ? file : fullLab) : { attach },
       'may-fail': [...new Map(allowed.map((entry) => [JSON.stringify(entry), entry])).values()],
       ...rest,
     });

@@ -1,12 +1,13 @@
 import { joinFirst } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { InventoryEvent, InventoryRoute } from '../../../model/events/routing-events.ts';
-import type { Topology } from '../../../model/topology/topology.ts';
+import { isVendor } from '../vendor-nodes.ts';
+import { listNodeInterfaces, type Topology } from '../../../model/topology/topology.ts';
 import type { NetworkDevice } from '../../../base/net/node-network.ts';
 import { ROUTE_TABLE, type RouteChange, type RoutesReport } from '../../../base/net/route.ts';
 import type { ControlFrame } from '../decode/frame.ts';
 import type { SetSignal } from '../observations.ts';
-import { createLinkEndsLookup, getBridgeNames, type LinkEndsLookup } from '../topology-queries.ts';
+import { createLinkEndsLookup, getBridgeNames, listNodeNames, type LinkEndsLookup } from '../topology-queries.ts';
 import { NodeInventory } from './node-inventory.ts';
 
 /** Every interface has these addresses and routes, so they say nothing about a lab. */
@@ -21,6 +22,8 @@ export class InventoryReducer {
   readonly #emit: (tNs: number, event: InventoryEvent) => void;
   readonly #getLinkEnds: LinkEndsLookup;
   readonly #bridges: ReadonlySet<string>;
+  readonly #topology: Topology;
+  readonly #vendorNodes: ReadonlySet<string>;
   readonly #unreadNodes: Set<string>;
   readonly #devices = new Map<string, readonly NetworkDevice[]>();
   readonly #loggedAdverts = new Set<string>();
@@ -32,7 +35,9 @@ export class InventoryReducer {
     this.#emit = emit;
     this.#getLinkEnds = createLinkEndsLookup(topology);
     this.#bridges = new Set(getBridgeNames(topology));
-    this.#unreadNodes = new Set(topology.nodes.map(({ name }) => name));
+    this.#topology = topology;
+    this.#vendorNodes = new Set(listNodeNames(topology, isVendor));
+    this.#unreadNodes = new Set(listNodeNames(topology, (node) => !isVendor(node)));
   }
 
   markReady(): void {
@@ -49,9 +54,10 @@ export class InventoryReducer {
   }
 
   onRoutes({ tNs, node, state, changes, network }: RoutesReport): void {
+    if (this.#vendorNodes.has(node)) return;
     if (state === 'read') this.#unreadNodes.delete(node);
     else this.#unreadNodes.add(node);
-    if (network !== undefined) this.#devices.set(node, network.devices);
+    if (network !== undefined) this.#devices.set(node, this.#withoutManagement(node, network.devices));
     const devices = this.#devices.get(node) ?? [];
     const addresses = devices.flatMap(({ name, addresses }) =>
       addresses.filter((address) => !AUTOMATIC_PREFIX.test(address)).map((address) => ({ interface: name, address })),
@@ -82,6 +88,13 @@ export class InventoryReducer {
     this.#set(`${this.#id}.known`, isKnown, tNs);
     setAll('unchanged', ({ isUnchanged }) => isUnchanged);
     setAll('restored', ({ isRestored }) => isRestored);
+  }
+
+  /** In an existing lab, Docker has chosen the management addresses, so the lab file does not identify them. */
+  #withoutManagement(node: string, devices: readonly NetworkDevice[]): readonly NetworkDevice[] {
+    const { attached, links } = this.#topology;
+    if (attached === undefined || listNodeInterfaces(node, links).includes('eth0')) return devices;
+    return devices.map((device) => (device.name === 'eth0' ? { ...device, addresses: [] } : device));
   }
 
   onFrame(frame: ControlFrame): void {

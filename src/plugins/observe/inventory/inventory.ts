@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { ObserverKind } from '../observer.ts';
 import { eventSignal } from '../signal-builder.ts';
-import { listNodeNames } from '../topology-queries.ts';
 
 const schema = z.strictObject({});
 
@@ -11,7 +10,7 @@ export type InventoryParams = Readonly<z.output<typeof schema>>;
 export const inventory: ObserverKind<InventoryParams> = {
   name: 'inventory',
   about:
-    'logs the addresses, MTUs, routes and VRRP groups of all nodes, and tracks whether the lab is in its initial state',
+    'logs the addresses, MTUs, routes and VRRP groups of Linux nodes, and tracks whether the lab is in its initial state',
   schema,
   example: 'state: { inventory: {} }',
   title: 'Addresses and routes',
@@ -32,6 +31,7 @@ export const inventory: ObserverKind<InventoryParams> = {
       'like `unchanged`, but a route may lack an equal-cost next hop that other routes of the node still use',
     ),
   ],
-  getKernelNodes: (_, topology) => ({ '': listNodeNames(topology) }),
+  // It leaves vendor nodes out.
+  getKernelNodes: () => ({}),
   load: async () => (await import('./inventory-runtime.ts')).startInventory,
 };

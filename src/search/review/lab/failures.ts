@@ -32,6 +32,8 @@ export interface FailureSelection {
   readonly kinds: readonly FailureKind[];
   /** 1 for single failures, 2 for pairs as well. */
   readonly depth: number;
+  /** The single failures that the lab does not allow, as in 'node-stop r1'. */
+  readonly excluded?: readonly string[];
 }
 
 const MAX_FAILURES = 20_000;
@@ -89,6 +91,7 @@ export function listFailures(elements: readonly LabElement[], selection: Failure
     .flatMap((element) =>
       selection.kinds.flatMap((kind): readonly FailurePart[] => {
         if ((kind === 'node-stop') !== (element.type === 'node')) return [];
+        if (selection.excluded?.includes(`${kind} ${element.name}`) === true) return [];
         return kind === 'one-way-loss'
           ? unique(element.nodes).map((toward) => ({ kind, element, toward }))
           : [{ kind, element }];

@@ -16,6 +16,7 @@ export function describeUntested(
   setup: ReviewSetup,
   failures: readonly AuditedFailure[],
 ): readonly string[] {
+  const isRealTime = setup.surveys.new?.topology.attached !== undefined;
   const otherKinds = FAILURE_KINDS.filter((kind) => !settings.kinds.includes(kind));
   const unjudged = failures.flatMap((each) => (each.isUnjudged === true ? each.case : []));
   const singles = cases.flatMap(({ failure }) => (failure?.parts.length === 1 ? failure : []));
@@ -35,6 +36,7 @@ export function describeUntested(
     return maxOf(margins) > maxOf(judged.map(({ resolutionMs }) => resolutionMs)) ? id : [];
   });
   const sentences = [
+    isRealTime && 'The worst moment of any failure or repair. Only simulated time can search for it.',
     otherKinds.length > 0 && `These kinds of failure: ${formatList(otherKinds)}.`,
     'A daemon that crashes or restarts while its node stays up, a node that hangs, and a wrong configuration change.',
     settings.depth === 1
@@ -51,7 +53,7 @@ export function describeUntested(
     dead.length > 0 && `Problems that exist even without a failure: ${abbreviate(dead)}.`,
     describeOmitted(setup),
     resolutions.length > 0 && `Outages below the resolution, which is ${formatList(resolutions)}.`,
-    'Your hardware, applications and load. The lab runs Linux daemons in simulated time.',
+    `Your hardware, applications and load.${isRealTime ? '' : ' The lab runs Linux daemons in simulated time.'}`,
   ];
   return sentences.filter((sentence) => sentence !== false);
 }

@@ -203,7 +203,7 @@ describe('an existing lab', function () {
       const readSwitch = (): Promise<string> =>
         inNode(
           'sw',
-          'ip -o -4 address show; ip -o link show master br0 | cut -d" " -f2; nft list tables | grep -v "ip nat" || true',
+          'ip -br -4 address show | sed "s/@if[0-9]*//"; ip -o link show master br0 | cut -d" " -f2; nft list tables | grep -v "ip nat" || true',
         );
       const before = [await readSwitch(), await runOk('ls', '/run/netns')];
       const run = machine().startRun(`${FIXTURES}/kills.yml`, '--out', `/root/kill-${seed}`);
@@ -273,6 +273,28 @@ describe('an existing lab', function () {
     assert.match(result.output, /'s1' could not be verified: link r1~r3 regained its carrier/u);
     assert.ok(received < 100, String(received));
     await waitForOspf();
+    assert.deepEqual(await readNodeState(), initialState);
+  });
+
+  it('is audited in real time @extended', async () => {
+    const options = [
+      '--kind',
+      'carrier-loss',
+      '--hold',
+      '10s',
+      '--recovery',
+      '10s',
+      '--rate',
+      '5/s',
+      '--out',
+      '/root/audit',
+    ];
+    const result = await machine().chaos('review', '--attach', 'ring', ...options);
+    assertExitCode(result, 0);
+    assert.match(
+      result.output.replaceAll(/\s+/gu, ' '),
+      /expected duration: .* for 5 failures.* trying carrier-loss r1~r2 .*no single point of failure.* each outage is a sample/u,
+    );
     assert.deepEqual(await readNodeState(), initialState);
   });
 

@@ -93,7 +93,7 @@ describe('a plan for a lab with vendor nodes', () => {
 
   it("rejects every other observer, and shows how to poll the vendor's CLI", () => {
     const observers = [
-      ...['bfd: {}', 'bgp: {}', 'isis: { nodes: [xr] }', 'inventory: {}', 'link: {}', 'routes: { nodes: [h1] }'],
+      ...['bfd: {}', 'bgp: {}', 'isis: { nodes: [xr] }', 'link: {}', 'routes: { nodes: [h1] }'],
       ...['address: { address: 10.0.0.1 }', 'arp: { address: 10.0.0.1, nodes: [h1] }', 'conntrack: { pair: [h1, xr] }'],
       ...['assertions', 'bond', 'quorum', 'replication'].map((name) => `${name}: { nodes: [srl] }`),
     ];
