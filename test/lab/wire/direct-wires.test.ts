@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import type { DesiredEffect } from '../../../src/model/desired-state/desired-effect.ts';
-import { forwardTaps } from '../../../src/lab/drivers/attached/forward-taps.ts';
+import { forwardTaps, TAPS_TABLE } from '../../../src/lab/drivers/attached/forward-taps.ts';
+import { guardStorms } from '../../../src/lab/drivers/attached/guard-storms.ts';
+import { storm } from '../../../src/plugins/fault/storm/storm.ts';
 import { restoreTaps } from '../../../src/lab/undo/network.ts';
 import { arp, bpdu, ipv4, udp } from './frames.ts';
 import { LinkLab, type VerificationReport } from './link-lab.ts';
@@ -218,8 +220,8 @@ print(len(server.accept()[0].recv(2000000, socket.MSG_WAITALL)))`;
     assert.equal(runIn('n1', 'python3', '-c', transfer, peer).trim(), '2000000');
   }
 
-  const forwardTap = (journal?: unknown): Promise<void> =>
-    forwardTaps({ name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) }, [['eth1', 'tap1']], { journal });
+  const forwardTap = (): void =>
+    forwardTaps({ name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) }, [['eth1', 'tap1']]);
 
   it('count the frames that tc redirects around a fault, until their tap is forwarded', async () => {
     addTap();
@@ -229,13 +231,92 @@ print(len(server.accept()[0].recv(2000000, socket.MSG_WAITALL)))`;
       return [sendAround('tap'), (await clearFaults())[0]?.bypassed];
     };
     assert.deepEqual(await sendDuringCut('redirected'), [5, 5]);
-    const undoActions = [];
-    await forwardTap((_, action) => undoActions.push(action));
+    forwardTap();
     assert.deepEqual(await sendDuringCut('forwarded'), [0, undefined]);
     const node = { name: 'n1', initPid: null, inNet: (body) => lab.in('n1', body) };
     // An undo action may run twice.
-    for (const action of [...undoActions, ...undoActions]) restoreTaps(action, node);
+    for (let i = 0; i < 2; i++) restoreTaps({ taps: ['tap1'], table: TAPS_TABLE }, node);
     assert.deepEqual(await sendDuringCut('restored'), [5, 5]);
+  });
+
+  const PULLED: readonly DesiredEffect[] = (['a>b', 'b>a'] as const).map((direction) => ({
+    ...A_TO_B,
+    direction,
+    kind: 'carrier',
+  }));
+
+  it('lose their carrier, and keep their static routes and IPv6 addresses', async () => {
+    runIn('n1', 'sysctl', '-qw', 'net.ipv6.conf.eth1.disable_ipv6=0');
+    lab.ip('n1', 'address', 'add', '2001:db8::1/64', 'dev', 'eth1', 'nodad');
+    lab.ip('n1', 'route', 'add', '192.0.2.0/24', 'via', '10.0.0.2');
+    const read = (): string =>
+      runIn('n1', 'sh', '-c', 'ip -o address show scope global; ip -4 route | sed "s/ linkdown//"');
+    const before = read();
+    await lab.applyBoundary('1', PULLED);
+    for (const node of ['n1', 'n2']) assert.doesNotMatch(runIn(node, 'ip', 'link', 'show', 'eth1'), /LOWER_UP/u);
+    assert.deepEqual(
+      (await clearFaults()).map(({ raised }) => raised),
+      [undefined, undefined],
+    );
+    assert.match(runIn('n2', 'ip', 'link', 'show', 'eth1'), /LOWER_UP/u);
+    assert.equal(read(), before);
+  });
+
+  it('notice a port that was up for a moment during a carrier loss', async () => {
+    await lab.applyBoundary('1', PULLED);
+    for (const state of ['up', 'down']) lab.ip('n1', 'link', 'set', 'eth1', state);
+    assert.deepEqual(
+      (await clearFaults()).map(({ raised }) => raised),
+      [true, true],
+    );
+  });
+
+  const STORM = storm.getDesiredEffects(storm.schema.parse({ rate: '200/s' }), A_TO_B, 'f');
+  const countReceived = (node: string, device: string): number =>
+    JSON.parse(runIn(node, 'ip', '-j', '-s', 'link', 'show', device))[0].stats64.rx.packets;
+
+  it('abort a storm that loops, and remove its frames', async () => {
+    for (const node of ['n1', 'n2']) {
+      runIn(
+        node,
+        'sh',
+        '-c',
+        'ip link add br0 up type bridge mcast_snooping 0; ip link set eth1 master br0; bridge link set dev eth1 hairpin on',
+      );
+    }
+    await lab.applyBoundary('1', STORM);
+    await lab.waitForReport('the abort', (report) => (report.type === 'storm-aborted' ? report : undefined));
+    await lab.linkNamespace.flush();
+    const counts = [countReceived('n2', 'eth1'), countReceived('n2', 'eth1')];
+    assert.equal(counts[0], counts[1]);
+  });
+
+  it('keep a storm away from the management network', async () => {
+    const outside = `/proc/${String(process.pid)}/fd/${String(lab.getNodeNetnsFd('n1'))}`;
+    runIn(
+      'n2',
+      'sh',
+      '-c',
+      `ip link add br0 up type bridge; ip link add eth0 up master br0 type veth peer name host0 netns ${outside}; ip link set eth1 master br0`,
+    );
+    lab.ip('n1', 'link', 'set', 'host0', 'up');
+    runIn(
+      'n1',
+      'nft',
+      'table netdev host { chain in { type filter hook ingress device host0 priority 0; ether type 0x88b5 counter; }; }',
+    );
+    const countLeaked = async (id: string): Promise<number> => {
+      const target = countReceived('n2', 'eth1') + 30;
+      await lab.applyBoundary(id, STORM);
+      while (countReceived('n2', 'eth1') < target);
+      await clearFaults();
+      return Number(/packets (\d+)/u.exec(runIn('n1', 'nft', 'list table netdev host'))?.[1]);
+    };
+    const unguarded = await countLeaked('unguarded');
+    assert.ok(unguarded > 0);
+    const topology = { links: [{ a: { node: 'n1', interface: 'eth1' }, b: { node: 'n2', interface: 'eth1' } }] };
+    guardStorms({ name: 'n2', inNet: (body) => lab.in('n2', body) }, topology, ['eth1']);
+    assert.equal(await countLeaked('guarded'), unguarded);
   });
 
   const DROP_UDP = { ...A_TO_B, kind: 'drop', match: { protocol: 'udp' }, ratio: 1 } as const;
@@ -259,7 +340,7 @@ print(len(server.accept()[0].recv(2000000, socket.MSG_WAITALL)))`;
   it('do not count TCP segments as a bypass, even if the node has a forwarded tap', async () => {
     addTap();
     redirectTap();
-    await forwardTap();
+    forwardTap();
     runIn('n1', 'ethtool', '-K', 'eth1', 'tx', 'off');
     await lab.applyBoundary('1', [DROP_UDP]);
     transferWithTcp();

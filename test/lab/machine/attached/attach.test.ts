@@ -203,7 +203,7 @@ describe('an existing lab', function () {
       const readSwitch = (): Promise<string> =>
         inNode(
           'sw',
-          'ip -br -4 address show | sed "s/@if[0-9]*//"; ip -o link show master br0 | cut -d" " -f2; nft list tables | grep -v "ip nat" || true',
+          'ip -o -4 address show | cut -d" " -f2-; ip -o link show master br0 | cut -d" " -f2; nft list tables | grep -v "ip nat" || true',
         );
       const before = [await readSwitch(), await runOk('ls', '/run/netns')];
       const run = machine().startRun(`${FIXTURES}/kills.yml`, '--out', `/root/kill-${seed}`);
