@@ -75,12 +75,12 @@ export class RealTimeRunner implements ReviewRunner {
       return await this.#runner.run(side, toSurveyDraft(draft, topologies.new!), read);
     }
     if (!this.#hasAnnounced) this.#announce(setup);
-    const [{ id: _id, at: _at, for: _for, ...faults } = {}] = draft['timeline'] as readonly YamlSection[];
+    const [{ id: _id, at: _at, for: length, ...faults } = {}] = draft['timeline'] as readonly YamlSection[];
     const scheduled = cases.find(
       ({ failure }) => failure && isDeepStrictEqual(toStepFaults(failure, side, topologies.new!), faults),
     );
     if (scheduled === undefined) return await this.#runner.run(side, toSteadyDraft(draft), read);
-    this.#options.print(`trying ${scheduled.reviewCase.id}`);
+    this.#options.print(`trying ${scheduled.reviewCase.id} for ${String(length)}`);
     const settings = {
       survey: setup.surveys.new!,
       conditions: followed.filter(({ backgroundRatio }) => backgroundRatio === undefined).map(formatCondition),

@@ -289,7 +289,16 @@ describe('an existing lab', function () {
       '--out',
       '/root/audit',
     ];
-    const result = await machine().chaos('review', '--attach', 'ring', ...options);
+    const result = await machine().chaos(
+      'review',
+      '--attach',
+      'ring',
+      '--endpoint',
+      'r1',
+      '--endpoint',
+      'r2',
+      ...options,
+    );
     assertExitCode(result, 0);
     assert.match(
       result.output.replaceAll(/\s+/gu, ' '),

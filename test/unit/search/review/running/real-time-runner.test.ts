@@ -62,7 +62,12 @@ describe('the audit of a running lab', () => {
     const { log, cases, tryCase } = createAudit('recovered');
     await Promise.all(cases.map((each) => tryCase(each)));
     assert.match(log[0], /^expected duration: about 3 minutes for 2 failures/u);
-    assert.deepEqual(log.slice(1), ['trying carrier-loss a~b', 'ended', 'trying carrier-loss b~c', 'ended']);
+    assert.deepEqual(log.slice(1), [
+      'trying carrier-loss a~b for 30s',
+      'ended',
+      'trying carrier-loss b~c for 30s',
+      'ended',
+    ]);
   });
 
   it('waits for the traffic and the working sessions, and reads a slow recovery to its end', async () => {
