@@ -108,6 +108,7 @@ describe('a plan for a lab with vendor nodes', () => {
     const covered = [
       ...observers.map((text) => text.split(':')[0]),
       'health',
+      'inventory',
       'ospf',
       'stp',
       'traffic',
