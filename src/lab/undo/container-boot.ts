@@ -150,7 +150,9 @@ async function keepManagementAddresses(docker: Docker, { container, management }
 async function runExecLine(container: Docker.Container, argv: readonly string[]): Promise<number> {
   const exec = await container.exec({ Cmd: [...argv], User: 'root' });
   // Docker fails the request if the program does not exist, and sets the exit code too.
-  await exec.start({ Detach: true }).catch(() => undefined);
+  const response = await exec.start({ Detach: true }).catch(() => undefined);
+  // An open response would keep the watchdog from exiting.
+  response?.destroy();
   for (; ; await sleep(EXEC_POLL_MS)) {
     const { Running, ExitCode } = await exec.inspect();
     if (!Running) return ExitCode ?? 1;

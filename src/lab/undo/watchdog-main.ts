@@ -24,3 +24,5 @@ async function main(): Promise<void> {
 }
 
 await main();
+// An undo step that has timed out can still hold a connection.
+process.stdout.write('', () => process.exit());

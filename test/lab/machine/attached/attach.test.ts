@@ -191,7 +191,7 @@ describe('an existing lab', function () {
     { after: /before the power-off/u, withinMs: 3000 },
     { after: /starting 4 nodes/u, withinMs: 3000 },
     { after: /r2: powered on/u, withinMs: 1000 },
-    { after: /fault +flap/u, withinMs: 1500 },
+    { after: /step flap/u, withinMs: 1500 },
   ];
   const VICTIMS = ['every process', 'the runner', 'the engine', 'the runner with Ctrl-C'] as const;
   const KILL_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 2);
@@ -214,7 +214,7 @@ describe('an existing lab', function () {
       else await runOk('sh', '-c', `pids=$(pgrep -f '${pattern}'); kill -STOP $pids; kill -KILL $pids || true`);
       await run.ended;
       if (victim === 'every process') assertExitCode(await machine().chaos('cleanup'), 0);
-      await runOk('timeout', '300', 'sh', '-c', 'while pgrep -f [w]atchdog-main; do sleep 0.5; done');
+      await runOk('timeout', '300', 'sh', '-c', 'while pgrep -f [w]atchdog-main >/dev/null; do sleep 2; done');
       await waitForOspf();
       await runOk('ip', 'netns', 'exec', 'clab-ring-r2', 'ip', 'link', 'show', 'eth1');
       assert.deepEqual(await readNodeState(), initialState);

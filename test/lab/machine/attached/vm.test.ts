@@ -116,7 +116,7 @@ describe('a lab with QEMU guests behind the datapath of vrnetlab @extended', fun
       const timeline = '[{ id: cut, at: 0s, for: 10m, carrier-loss: { link: vm1~vm2 } }]';
       await machine.write(`${LAB}/long.yml`, `name: long\nlab: { attach: vms }\ntimeline: ${timeline}\n`);
       const run = machine.startRun(`${LAB}/long.yml`, '--out', `${LAB}/long.run`);
-      await run.waitForOutput(/fault +cut/u);
+      await run.waitForOutput(/step cut starts/u);
       while ((await readCarriers()) !== '0\n0\n');
       await run.signal('SIGKILL');
       await run.ended;
