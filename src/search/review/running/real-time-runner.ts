@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import { sumBy } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import { SerialQueue } from '../../../base/collections/serial-queue.ts';
@@ -77,7 +76,8 @@ export class RealTimeRunner implements ReviewRunner {
     if (!this.#hasAnnounced) this.#announce(setup);
     const [{ id: _id, at: _at, for: length, ...faults } = {}] = draft['timeline'] as readonly YamlSection[];
     const scheduled = cases.find(
-      ({ failure }) => failure && isDeepStrictEqual(toStepFaults(failure, side, topologies.new!), faults),
+      ({ failure }) =>
+        failure && JSON.stringify(toStepFaults(failure, side, topologies.new!)) === JSON.stringify(faults),
     );
     if (scheduled === undefined) return await this.#runner.run(side, toSteadyDraft(draft), read);
     this.#options.print(`trying ${scheduled.reviewCase.id} for ${String(length)}`);
