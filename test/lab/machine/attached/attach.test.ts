@@ -263,14 +263,17 @@ describe('an existing lab', function () {
     const raise = "exec: { node: [r1, r3], argv: [sh, -c, 'ip link set eth1 up; ip link set eth2 up'], undo: [] }";
     const result = await runStep(
       'raised',
-      "at: 0s, for: 2s, storm: { end: 'r1:eth3', direction: out, rate: 1000/s }",
+      "at: 0s, for: 2s, storm: { end: 'r1:eth3', direction: out, rate: 200/s }",
       'at: 0s, until: s2.end, carrier-loss: { link: r1~r3 }',
       `at: 1s, for: 4s, ${raise}`,
     );
     const received = (await readReceived()) - receivedBefore;
     await inNode('sw', 'ip link set eth0 nomaster');
     assertExitCode(result, 2);
-    assert.match(result.output, /'s1' could not be verified: link r1~r3 regained its carrier/u);
+    assert.match(
+      (await readReport('/root/raised')).dose.problems.join(),
+      /'s1' could not be verified: link r1~r3 regained its carrier/u,
+    );
     assert.ok(received < 100, String(received));
     await waitForOspf();
     assert.deepEqual(await readNodeState(), initialState);

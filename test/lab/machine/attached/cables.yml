@@ -14,12 +14,12 @@ probes:
 ready: { within: 60s, hold: 500ms, that: [core.neighbors == 3, across.ok, direct.ok, to-r2.ok] }
 
 timeline:
-  - { id: pulled, at: 500ms, for: 7s, carrier-loss: { link: r1~r3 } }
-  - { id: flood, at: 0s, for: 7500ms, storm: { end: 'r1:eth3', direction: out, rate: 500/s } }
-  - { id: flap, at: 8s, for: 300ms, every: 600ms, times: 3, carrier-loss: { link: r1~r3 } }
-  - { id: off, at: 10s, for: 3s, node-stop: { node: r2 } }
+  - { id: pulled, at: 500ms, for: 9s, carrier-loss: { link: r1~r3 } }
+  - { id: flood, at: 0s, for: 9500ms, storm: { end: 'r1:eth3', direction: out, rate: 500/s } }
+  - { id: flap, at: 10s, for: 300ms, every: 600ms, times: 3, carrier-loss: { link: r1~r3 } }
+  - { id: off, at: 12s, for: 3s, node-stop: { node: r2 } }
   # These act in r2, before and after its boot.
-  - { id: slow, at: 9s, for: 500ms, keep: true, impair: { link: r1~r2, toward: r1, delay: 100ms } }
+  - { id: slow, at: 11s, for: 500ms, keep: true, impair: { link: r1~r2, toward: r1, delay: 100ms } }
   - id: hole
     when: { that: [to-r2.answered, to-r2.ok, core.neighbors == 3], after: off.end, hold: 1s }
     for: 1500ms
