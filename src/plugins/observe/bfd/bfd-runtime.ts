@@ -14,5 +14,8 @@ export const startBfd: StartWatch<BfdParams> = (params, context) => {
   const silences = new SilenceFiller(context.set);
   const reducer = new BfdReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const nodes = getRouterNodes(params.nodes, topology);
-  return subscribeToRouters({ nodes, params, dialect: frrBfdDialect, reducer, silences, unknownReasons, hasPolledSignals: true }, context);
+  return subscribeToRouters(
+    { nodes, params, dialect: frrBfdDialect, reducer, silences, unknownReasons, hasPolledSignals: true },
+    context,
+  );
 };

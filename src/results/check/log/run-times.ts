@@ -228,7 +228,7 @@ export const listFaultChanges: (times: RunTimes) => readonly number[] = memoizeB
 
 const groupFaultStepsByBoundary = memoizeByIdentity(({ steps }: RunTimes) => {
   const byTime = new Map<number | null, StepTimes[]>();
-  for (const step of steps.values().filter(({ active }) => active.length > 0)) {
+  for (const step of [...steps.values()].filter(({ active }) => active.length > 0)) {
     for (const atNs of unique([step.startNs, step.endNs, ...step.active.flatMap(({ fromNs, toNs }) => [fromNs, toNs])]))
       appendTo(byTime, atNs, step);
   }

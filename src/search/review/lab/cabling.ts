@@ -23,7 +23,11 @@ export function listLinksBetween({ links }: Topology, from: string, to: string):
 }
 
 /** Lists the sets of nodes that still have cables to each other during a failure, by their names on one side. */
-export function listIslands({ nodes, links }: Topology, { parts }: LabFailure, side: Side): readonly ReadonlySet<string>[] {
+export function listIslands(
+  { nodes, links }: Topology,
+  { parts }: LabFailure,
+  side: Side,
+): readonly ReadonlySet<string>[] {
   const stopped = parts.flatMap(({ element }) => (element.type === 'node' ? element.names[side] : []));
   const isDown = ({ id, a, b }: Link): boolean =>
     stopped.includes(a.node) ||
