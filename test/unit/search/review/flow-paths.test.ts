@@ -94,8 +94,8 @@ describe('judgeCase with estimates', () => {
   const toMap = (value: number) => new Map(value === 0 ? [] : [['k', { of, value }]]);
   const samples = (values: number[], estimate: number) =>
     values.map((value) => ({ readings: toMap(value), estimates: toMap(estimate) }));
-  const judge = (old, next) =>
-    judgeCase({ old, new: next }, { minSamples: 1, tolerance: 0.2, maxPValue: 0.001 }).differences;
+  const predicted = new Map([['k', { hasRisen: true, pValue: 0.001 }]]);
+  const judge = (old, next) => judgeCase({ old, new: next }, { minSamples: 1, tolerance: 0.2, predicted }).differences;
   const NONE = Array(7).fill(0);
 
   it('sees no difference if the old flow missed the failure by chance', () => {
