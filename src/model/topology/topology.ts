@@ -135,6 +135,8 @@ export interface AttachedNode {
   readonly devices?: Readonly<Record<string, string>>;
   /** The tap devices of a VM whose frames tc redirects to a link interface, by the kernel's name of that interface. */
   readonly taps?: Readonly<Record<string, string>>;
+  /** The MAC addresses of the link interfaces, by their names in the lab file. containerlab chooses them at random. */
+  readonly macs?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -434,6 +436,12 @@ export function getDeviceName(
 ): string {
   const { devices = {} } = attached?.nodes.find(({ name }) => name === end.node) ?? {};
   return getOwn(devices, end.interface) ?? end.interface;
+}
+
+/** Returns the MAC address of an endpoint, which in an existing lab is not the planned one. */
+export function getEndpointMac({ attached }: Pick<Topology, 'attached'>, end: TopologyEndpoint): string {
+  const { macs = {} } = attached?.nodes.find(({ name }) => name === end.node) ?? {};
+  return getOwn(macs, end.interface) ?? end.mac;
 }
 
 /** Returns `node:interface`. */

@@ -323,6 +323,7 @@ function decodeVrfIndex({ body }: NetlinkMessage): number {
 export interface VethInfo {
   readonly index: number;
   readonly name: string;
+  readonly mac: string | undefined;
   readonly mtu: number;
   readonly queueLength: number;
   readonly isVeth: boolean;
@@ -338,9 +339,11 @@ export interface VethInfo {
 export function decodeVeth({ body }: NetlinkMessage): VethInfo {
   const attributes = decodeAttributes(body, 16);
   const kind = decodeAttributes(attributes.get(IFLA.LINKINFO));
+  const mac = attributes.get(IFLA.ADDRESS);
   return {
     index: body.readInt32LE(4),
     name: decodeCString(attributes.get(IFLA.IFNAME)),
+    mac: mac === undefined ? undefined : formatMac(mac),
     mtu: attributes.get(IFLA.MTU)?.readUInt32LE(0) ?? 0,
     queueLength: attributes.get(IFLA.TXQLEN)?.readUInt32LE(0) ?? 0,
     isVeth: decodeCString(kind.get(IFLA_INFO.KIND)) === 'veth',

@@ -1,5 +1,5 @@
 import { sumBy } from '../../../base/collections/lists.ts';
-import type { Topology } from '../../../model/topology/topology.ts';
+import { getEndpointMac, type Topology } from '../../../model/topology/topology.ts';
 import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
 
 /** A blocked link direction. With `sources`, only frames from these MAC addresses are blocked. */
@@ -37,7 +37,8 @@ export class Reachability {
   /** For each node, the sorted nodes that it reaches without faults, including itself. */
   readonly #initiallyConnected: readonly (readonly number[])[];
 
-  constructor({ nodes, links }: Topology) {
+  constructor(topology: Topology) {
+    const { nodes, links } = topology;
     this.#names = nodes.map(({ name }) => name);
     const indexByName = new Map(this.#names.map((name, index) => [name, index]));
     const edges: GraphEdge[][] = this.#names.map(() => []);
@@ -47,8 +48,8 @@ export class Reachability {
       const [forward, reverse] = [`${id} a>b`, `${id} b>a`];
       edges[from]?.push({ to, forward, reverse });
       edges[to]?.push({ to: from, forward: reverse, reverse: forward });
-      macs[from]?.add(a.mac);
-      macs[to]?.add(b.mac);
+      macs[from]?.add(getEndpointMac(topology, a));
+      macs[to]?.add(getEndpointMac(topology, b));
     }
     this.#edges = edges;
     this.#macs = macs;

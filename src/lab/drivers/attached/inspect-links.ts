@@ -28,7 +28,7 @@ interface NetworkSnapshot {
 }
 
 /** How a node's link interfaces are named and connected inside the node. */
-export interface NodeDatapath extends Pick<AttachedNode, 'devices' | 'taps'> {
+export interface NodeDatapath extends Pick<AttachedNode, 'devices' | 'taps' | 'macs'> {
   /** True if tc redirects frames from a tap to a link interface, as in vrnetlab. */
   readonly hasVm: boolean;
 }
@@ -146,6 +146,7 @@ class ContainerNetwork {
     const taps = redirects.filter(({ isPlain }) => isPlain).map(({ name, tap }) => [name, tap] as const);
     return {
       hasVm: redirects.length > 0,
+      macs: Object.fromEntries(found.flatMap(({ alias, mac }) => (mac === undefined ? [] : [[alias, mac]]))),
       ...(devices.length > 0 && { devices: Object.fromEntries(devices) }),
       ...(taps.length > 0 && { taps: Object.fromEntries(taps) }),
     };

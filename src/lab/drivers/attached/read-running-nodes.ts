@@ -61,6 +61,7 @@ export async function readRunningNodes(topology: Topology, running: RunningLab):
     ...omitUndefined({
       devices: datapaths.get(name)?.devices,
       taps: datapaths.get(name)?.taps,
+      macs: datapaths.get(name)?.macs,
       stopProblem: findStopProblem(name, pid, settings, containers),
     }),
     name,

@@ -1,6 +1,12 @@
 import { unique } from '../../../base/collections/lists.ts';
 import { appendTo, memoizeByIdentity } from '../../../base/collections/maps.ts';
-import { isBridge, type Topology, type TopologyLink, type TopologyNode } from '../../../model/topology/topology.ts';
+import {
+  getEndpointMac,
+  isBridge,
+  type Topology,
+  type TopologyLink,
+  type TopologyNode,
+} from '../../../model/topology/topology.ts';
 import { getBridgeNames, getLanIndexByLink, listNodeNames } from '../../observe/topology-queries.ts';
 import { isVendor } from '../../observe/vendor-nodes.ts';
 import { oppositeDirection, type WireDirection } from '../../../model/desired-state/desired-effect.ts';
@@ -150,13 +156,13 @@ const getTopologyIndex = memoizeByIdentity((topology: Topology): PartitionTopolo
   networkByLink: getLanIndexByLink(topology),
 }));
 
-function indexPorts({ links }: Topology): ReadonlyMap<string, readonly PeerPort[]> {
+function indexPorts(topology: Topology): ReadonlyMap<string, readonly PeerPort[]> {
   const ports = new Map<string, PeerPort[]>();
-  for (const link of links) {
+  for (const link of topology.links) {
     const { a, b } = link;
     if (a.node === b.node) continue;
-    appendTo(ports, a.node, { link, peer: b.node, direction: 'b>a', peerMac: b.mac });
-    appendTo(ports, b.node, { link, peer: a.node, direction: 'a>b', peerMac: a.mac });
+    appendTo(ports, a.node, { link, peer: b.node, direction: 'b>a', peerMac: getEndpointMac(topology, b) });
+    appendTo(ports, b.node, { link, peer: a.node, direction: 'a>b', peerMac: getEndpointMac(topology, a) });
   }
   return ports;
 }

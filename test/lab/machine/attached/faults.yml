@@ -9,6 +9,7 @@ observe:
 probes:
   ping-r3: { icmp: { from: r1, to: r3, address: 10.0.13.3, rate: 50/s } }
   ping-r2: { icmp: { from: r1, to: r2, address: 10.0.12.2, rate: 50/s } }
+  switched: { icmp: { from: r1, to: r2, address: 172.31.0.2, rate: 10/s } }
 
 ready: { within: 60s, hold: 3s, that: [core.neighbors == 3] }
 
@@ -47,6 +48,10 @@ expect:
     within: 6s
   - name: a partition stops traffic
     eventually: not ping-r3.ok
+    of: split.start
+    within: 3s
+  - name: a partition stops traffic through a switch
+    eventually: not switched.ok
     of: split.start
     within: 3s
   - name: a paused daemon loses its neighbors

@@ -20,6 +20,7 @@ topology:
         - sysctl -w net.ipv4.ip_forward=1
         - ip address add 10.0.12.1/24 dev eth1
         - ip address add 10.0.13.1/24 dev eth2
+        - ip address add 172.31.0.1/24 dev eth3
         - ip address add 10.255.0.1/32 dev lo
         - ip route add blackhole 192.0.2.0/24
         - ip route add 203.0.113.0/24 via 10.0.12.2
@@ -31,6 +32,7 @@ topology:
         - sysctl -w net.ipv4.ip_forward=1
         - ip address add 10.0.12.2/24 dev eth1
         - ip address add 10.0.23.2/24 dev eth2
+        - ip address add 172.31.0.2/24 dev eth3
         - ip address add 10.255.0.2/32 dev lo
         - /usr/lib/frr/frrinit.sh start
     r3:
