@@ -5,7 +5,7 @@ export const MASK = '***';
 /** These patterns test a name in the form `db-password`. */
 const PASSWORD_NAME = /pass(?:word|wd|phrase)s?\d*(?:-|$)/u;
 const CREDENTIAL_NAME =
-  /(?:(?:secret|token|cred(?:ential)?|psk|(?:bgp|ospf|isis|tcp)-md5|webhook(?:-url)?|r[ow]community|snmp-community|key-string|(?:master|primary)auth|(?:api|auth|access)key|(?:root|bind)pw)s?|pass|(?:^|-)(?:pwd?|pin)|-(?:key|auth|cookie|salt))(?:-?\d+|-(?:hash|base|b64|value|old|new))?$/u;
+  /(?:(?:secret|token|cred(?:ential)?|psk|(?:bgp|ospf|isis|tcp)-md5|webhook(?:-url)?|r[ow]community|snmp-(?:community|r[ow])|key-string|(?:master|primary)auth|(?:api|auth|access)key|(?:root|bind)pw)s?|pass|(?:^|-)(?:pwd?|pin)|-(?:key|auth|cookie|salt))(?:-?\d+|-(?:hash|base|b64|value|old|new))?$/u;
 /** A name such as `key` or `token-bucket` is as often a setting as a secret, so its value decides. */
 const AMBIGUOUS_NAME = /(?:^|-)(?:key|auth|cookie|salt|community|secret|token|bearer|pass)s?(?:-|$)/u;
 /** A password often follows these words, as in `add_user NAME PASSWORD`. */

@@ -2,12 +2,14 @@
 const GAP = String.raw`(?:["']?,)?[ \t]+|["'],`;
 /** Any arguments of the same command. */
 const ARGUMENTS = String.raw`(?:[^\n;|&]|(?<=\\)\n){0,300}?`;
+/** With two arguments, the first one of Redis's AUTH is the user. */
+const REDIS_USER = String.raw`default(?:${GAP})|[\w.-]+ +(?=[^\s|&<>#\\(-])(?!\d>)`;
 const toOption = (program: string, option: string): string =>
   String.raw`\b(?:${program})\b${ARGUMENTS}[\s"',]${option}`;
 
 /** The texts that come just before a password. They do not occur in prose, so even an ordinary word after them is a secret. */
 const PREFIXES = [
-  toOption('(?:redis|valkey)-(?:cli|benchmark)', `(?:-a|AUTH|auth)(?:${GAP})`),
+  toOption('(?:redis|valkey)-(?:cli|benchmark)', `(?:-a(?:${GAP})|(?:AUTH|auth)(?:${GAP})(?:${REDIS_USER})?)`),
   // With a space after -p, these programs ask for the password.
   toOption(String.raw`(?:mysql|mariadb)(?:-?(?:admin|backup|binlog|check|dump|import|show|slap))?(?=[\s"',])`, '-p'),
   toOption('sshpass|gnmic|mongo(?:sh|dump|restore)?', `-p(?:${GAP})`),

@@ -1,13 +1,13 @@
 // Finds the words that follow a word about credentials, whatever the syntax. See `TextKind` for how they are used.
-import { isNonSecretValue, suggestsCredentials } from '../../base/text/secret-names.ts';
+import { isCredentialName, isNonSecretValue, suggestsCredentials } from '../../base/text/secret-names.ts';
 import type { TextRange } from './text-ranges.ts';
 
 /** Matches the end of a command, a variable in braces, an IPv6 or MAC address, or a word. */
 const TOKEN =
-  /(?<end>(?<!\\)\n|;(?=\s)|(?<=\s)(?:&&|\|\|?)(?=\s))|\$\{[\w-]+\}|(?:[\da-f]{0,4}:){2,7}[\da-f]{0,4}(?![\w:])|[^\s"'`<>()[\]{},;:=]+/giu;
-/** Matches the value after `name=`, `name:` or `--name`. */
+  /(?<end>(?<!\\)\n|;(?=\s)|(?<=\s)(?:&&|\|\|?)(?=\s)|(?<=["'] )-c(?= ["']))|\$\{[\w-]+\}|(?:[\da-f]{0,4}:){2,7}[\da-f]{0,4}(?![\w:])|[^\s"'`<>()[\]{},;:=]+/giu;
+/** Matches the value after `name=`, `name:`, `user:` or `--name`. */
 const ASSIGNED_VALUE =
-  /["']?(?:=(?:"[^"\n]*"|'[^'\n]*'|\S*)|:(?!=) *(?:"[^"\n]*"|'[^'\n]*'|\[[^\]\n]*|(?=\{ )|(?:[^,\n]|,(?! ))*))/uy;
+  /["']?(?:=(?:"[^"\n]*"|'[^'\n]*'|\S*)|:[^\s"'[{=]\S*|:(?!=) *(?:"[^"\n]*"|'[^'\n]*'|\[[^\]\n]*|(?=\{ )|(?:[^,"\n]|[,"](?! ))*))/uy;
 const OPTION_VALUE = /["']?[,\s=]*(?:"[^"\n]*"|'[^'\n]*'|\S*)/uy;
 const VARIABLE = /^\$(?:\{.*|[A-Z_][A-Z_\d]*|[a-z_-]+)$/u;
 /** Numbers with a unit, addresses, options and paths. */
@@ -43,6 +43,13 @@ export function findAfterKeyword(
         previous[1] = end;
       } else if (!isPublic(word) && !isReadable(word, text.slice(end, end + 2))) ranges.push([start, end]);
     } else if ((isKeyword(word) || (hasUserOption && /^-p$/iu.test(word))) && !isPublic(word)) {
+      // In `-a $password ping`, the variable is the secret.
+      if (
+        VARIABLE.test(word) &&
+        isCredentialName(word.replace(/\}$/u, '')) &&
+        !/^ *[:=]/u.test(text.slice(end, end + 9))
+      )
+        continue;
       const value = word.startsWith('-') ? OPTION_VALUE : ASSIGNED_VALUE;
       value.lastIndex = end;
       scopeEnd = value.test(text) ? value.lastIndex : Infinity;

@@ -2,7 +2,7 @@ import { isMap } from '../../base/collections/is-map.ts';
 import { getOrCreate } from '../../base/collections/maps.ts';
 import { attempt } from '../../base/errors/catch-error.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
-import { isSetting } from '../../base/text/secret-names.ts';
+import { isSetting, suggestsCredentials } from '../../base/text/secret-names.ts';
 import type { KeywordOptions } from './find-after-keyword.ts';
 import { findInArguments, findSecretRanges, isPlaceholder, type TextKind } from './find-in-text.ts';
 import { isWordList, splitByArgument } from './lab-commands.ts';
@@ -66,7 +66,8 @@ export function createMasker(
       // The characters next to a piece have some bits of the secret too.
       if (encoded.has(found)) return [[isBase64(start - 1) ? start - 1 : start, isBase64(end) ? end + 1 : end]];
       const parts = whole.has(found) ? undefined : quoted.get(found);
-      return parts?.map(([from, to]) => [start + from, start + to]) ?? [[start, end]];
+      if (parts === undefined) return [[start, end]];
+      return isPartOfSentence(text, start, end) ? [] : parts.map(([from, to]) => [start + from, start + to]);
     });
     return maskRanges(text, [...ranges, ...findSecretRanges(text, kind, options), ...(options?.ranges ?? [])]);
   };
@@ -112,11 +113,15 @@ export function maskData<T>(data: T, mask: Masker, quoted: QuotedTexts = new Map
 /** In a command, the arguments before a word show that it is a password. */
 function findArgumentRanges(items: readonly string[], quoted: QuotedTexts): readonly (readonly TextRange[])[] {
   const known = quoted.size === 0 ? undefined : quoted.get(items.join(' '));
-  if (known === undefined && !items.some((item) => /^(?:-\S+|AUTH|[a-z]+ctl)$/u.test(item))) return [];
+  if (known === undefined && !items.some((item) => /^(?:-\S+|auth|setuser|[a-z]+ctl)$/iu.test(item))) return [];
   const secrets = findInArguments(items).filter((secret) => !isPlaceholder(secret));
   // A user can have the same name as the password, which comes later.
-  const indexes = new Set(secrets.map((secret) => items.lastIndexOf(secret)));
-  return splitByArgument(items, known ?? []).map((ranges, i) => (indexes.has(i) ? [[0, items[i]!.length]] : ranges));
+  const findIndex = (secret: string): number =>
+    items.includes(secret) ? items.lastIndexOf(secret) : items.findLastIndex((item) => item.endsWith(secret));
+  const lengths = new Map(secrets.map((secret) => [findIndex(secret), secret.length]));
+  return splitByArgument(items, known ?? []).map((ranges, i) =>
+    lengths.has(i) ? [...ranges, [items[i]!.length - lengths.get(i)!, items[i]!.length]] : ranges,
+  );
 }
 
 /** Masks the given secrets in an error. It stays the same object, because callers test its class. */
@@ -161,6 +166,13 @@ function isPartOfWord(text: string, start: number, end: number): boolean {
   const before = WORD_PREFIX.test(text.slice(Math.max(0, start - 20), start)) ? '' : (text[start - 1] ?? '');
   const isJoined = /[\p{L}\p{N}]/u.test(before + (text[end] ?? ''));
   return isJoined && (end - start < 8 ? isSetting(text.slice(start, end)) : /^[a-z]+$/iu.test(text.slice(start, end)));
+}
+
+/** The log line "backend web has no server" does not quote the line `backend web` of a file. */
+function isPartOfSentence(text: string, start: number, end: number): boolean {
+  const keyword = /^([\w-]+) \w[\w./-]*$/u.exec(text.slice(start, end))?.[1];
+  if (keyword === undefined || suggestsCredentials(keyword)) return false;
+  return /\w ?$/u.test(text.slice(Math.max(0, start - 2), start)) || /^[ /-]?\w/u.test(text.slice(end, end + 2));
 }
 
 /** Returns the forms of a secret in JSON, a shell, a URL, a file name, base64 and hexadecimal. */

@@ -1,16 +1,48 @@
-// People keep secrets in the environment and in files that Git does not track. The values from there are masked because
-// of their origin, whatever their names are. `RunSecrets` exempts those that a public text has too.
-import { isDescriptiveName, isFreeText } from '../../base/text/secret-names.ts';
+// People keep secrets in the environment and in files that Git does not track, but ordinary settings too. A value from
+// there is masked under any name, unless it reads like ordinary text or a public text has it too.
+import { isOrdinaryText } from '../../base/text/ordinary-text.ts';
+import { isDescriptiveName, isNonSecretValue } from '../../base/text/secret-names.ts';
 import { findAfterKeyword, type KeywordOptions } from './find-after-keyword.ts';
-import { findSecrets, findUnusualWords } from './find-in-text.ts';
+import { isPlaceholder } from './find-in-text.ts';
 import type { TextRange } from './text-ranges.ts';
 
-/** A shorter word at the end of a line is usually a keyword of the daemon, such as `backup`, which its log has too. */
-const MIN_LAST_WORD_LENGTH = 8;
+/** No ordinary log line has four given words in a row. */
+const PASSPHRASE = /^\p{L}{3,}(?:[ -]\p{L}{3,}){3,}$/u;
+const URL_PATTERN = /(?<![\w+.-])[\w+.-]+:\/\/[^\s"'<>]+/gu;
+/** Captures a user without a password, or the value of a query parameter. */
+const URL_CREDENTIAL = /\/\/([^/?:@]+)@|[?&][\w.-]+=([^&#]+)/dgu;
 
-/** Returns the values of variables, unless a name such as `UPLINK_IF` says that its value is a setting. */
+/** Returns the values of variables, except paths and those that a name such as `UPLINK_IF` shows to be settings. */
 export function listPrivateValues(variables: readonly (readonly [name: string, value: string])[]): readonly string[] {
-  return variables.flatMap(([name, value]) => (isFreeText(value) && !isDescriptiveName(name) ? value : []));
+  return variables.flatMap(([name, value]) =>
+    isDescriptiveName(name) || /^(?:\.{0,2}|~)\//u.test(value) ? [] : value,
+  );
+}
+
+export function mayHoldSecret(value: string): boolean {
+  return selectUnusualValues([value]).length > 0 || listUrlCredentials([value]).length > 0;
+}
+
+/** Returns the parts of these values that can be masked in any text. */
+export function selectUnusualValues(values: readonly string[]): readonly string[] {
+  const words = values
+    .flatMap((value) => value.split(/\s+/u))
+    .flatMap((word) => (word.includes('://') ? word.split(/[/:@?&=#,]/u) : word))
+    .filter((word) => !isPlaceholder(word) && !isOrdinaryText(word));
+  return [...words, ...values.filter((value) => PASSPHRASE.test(value))];
+}
+
+/** Returns the user and the query values of each URL with the characters around them. A token there can be any word. */
+export function listUrlCredentials(values: readonly string[]): readonly (readonly [string, readonly TextRange[]])[] {
+  const urls = values.flatMap((value) => value.match(URL_PATTERN) ?? []);
+  return urls
+    .flatMap((url) => [...url.matchAll(URL_CREDENTIAL)])
+    .flatMap(({ 0: text, index, indices }) => {
+      const [start, end] = indices!.slice(1).find(Boolean)!;
+      const range = [start - index, end - index] as const;
+      const value = text.slice(...range);
+      return isNonSecretValue(value) || /^\d{1,5}$/u.test(value) ? [] : [[text, [range]] as const];
+    });
 }
 
 /** Returns the names and values in lines of the form `NAME=value` or `name: value`. */
@@ -29,23 +61,21 @@ export function listStatements(text: string): readonly string[] {
     .filter((line) => /^[\p{L}\p{N}"'<]/u.test(line));
 }
 
-/**
- * Returns the values in an untracked file.
- * @param isScript a script has the messages that it prints, and these must stay readable
- */
-export function findPrivateValues(text: string, isScript: boolean): readonly string[] {
-  const lines = listStatements(text);
-  const unusual = findUnusualWords(lines.join('\n'));
-  if (isScript) return [...unusual, ...listPrivateValues(listAssignments(text))];
-  const lastWords = lines.flatMap((line) => {
-    const words = line.split(/[\s"'=,;:]+/u).filter(Boolean);
-    const isLong = words.at(-1)!.length >= MIN_LAST_WORD_LENGTH || lines.length + words.length === 2;
-    return isLong ? [[words.length > 1 ? words[0]! : '', words.at(-1)!] as const] : [];
-  });
-  return [...unusual, ...listPrivateValues(lastWords), ...findSecrets(lines.join('\n'), 'quote').filter(isFreeText)];
+/** Returns the assigned values, the URLs and the words with a digit in an untracked file. Other words may be keywords. */
+export function findPrivateValues(text: string): readonly string[] {
+  const statements = listStatements(text).join('\n');
+  const words = statements.replaceAll(/sha\d+:[\da-f]+/gu, '').match(/[^\s"'`/\\=:,;?&()[\]{}<>|.]{6,}/gu) ?? [];
+  return [
+    ...listPrivateValues(listAssignments(text)),
+    ...(statements.match(URL_PATTERN) ?? []),
+    ...words.filter((word) => /\d/u.test(word)),
+  ];
 }
 
 /** Returns what to hide if a program quotes a whole line of an untracked file. Its first word shows which line it is. */
 export function findPrivateRanges(line: string, options: KeywordOptions): readonly TextRange[] {
-  return findAfterKeyword(line, { ...options, isCredentialFile: true }).filter(([start]) => start > 0);
+  // A comma also ends the first word.
+  return findAfterKeyword(line.replace(',', ' '), { ...options, isCredentialFile: true }).filter(
+    ([start]) => start > 0,
+  );
 }

@@ -1,6 +1,6 @@
 import type { Topology } from '../../model/topology/topology.ts';
 import { findLabSecrets, listLabNames, maskByKey, withoutNames } from './find-in-data.ts';
-import { createMasker, maskData } from './masker.ts';
+import { createMasker, maskData, type Masker } from './masker.ts';
 import type { ScenarioSecrets } from './scenario-secrets.ts';
 
 /**
@@ -12,5 +12,8 @@ export function createSettingsMasker(scenario: ScenarioSecrets, topology: Topolo
   const secrets = withoutNames([...scenario.listSecrets(), ...findLabSecrets(topology)], names);
   // Outside the place of a password, a plain word is more likely a setting.
   const mask = createMasker(secrets.filter((secret) => !/^[a-z]+$/iu.test(secret)));
-  return (settings) => maskData(maskByKey(settings), mask);
+  // The rules that have found a plain word also find its place.
+  const maskText: Masker = (text, _kind, options) =>
+    mask(text, secrets.some((secret) => text.includes(secret)) ? 'config' : 'log', options);
+  return (settings) => maskData(maskByKey(settings), maskText);
 }

@@ -32,10 +32,10 @@ export interface Topology {
     readonly values: readonly string[];
     /** The paths of secret files in nodes. */
     readonly paths: readonly string[];
-    /** The values that come from the environment, or from files of variables that Git does not track. */
+    /** The values that come from the environment, or from lab files and files of variables that Git does not track. */
     readonly privateValues?: readonly string[];
   };
-  /** The files that Git tracks, which pages may quote. Absent if there are none, and in files of older versions. */
+  /** The files that Git tracks, which pages may quote. Absent if there are none, unless Git cannot read the repository. */
   readonly trackedFiles?: {
     readonly hasLabFile: boolean;
     /** The mounted files, by the path of their copy in a run directory. */

@@ -14,7 +14,7 @@ import { RunSecrets, type FileSecrets, type SecretSource } from '../../../result
 import { walkBoundEntries, withoutSpecialFiles, type BoundEntry } from '../bound/bound-entries.ts';
 
 /** A larger file is not a configuration file. */
-const MAX_CONFIGURATION_BYTES = 2 ** 20;
+export const MAX_CONFIGURATION_BYTES = 2 ** 20;
 const MAX_SECRET_BYTES = 2 ** 16;
 /** In a program, `password = value` names a variable. */
 const PROGRAM_FILE = /\.(?:py|[cm]?[jt]s|go|rb|rs|c|h|java|php|pl|lua|md|html)$/u;
@@ -71,23 +71,19 @@ export function readFileSecrets(topology: Topology, runDirectory?: string): File
   return {
     secrets: unique([...inSecretFiles, ...files.flatMap(({ secrets }) => secrets)]),
     generatedWords: unique(files.flatMap(({ generatedWords }) => generatedWords)),
-    privateValues: unique(privateFiles.flatMap(({ path, text }) => findPrivateValues(text, isScript(path, text)))),
+    privateValues: unique(privateFiles.flatMap(({ text }) => findPrivateValues(text))),
     privateLines: privateFiles.flatMap(({ text }) => listStatements(text)),
     publicTexts: files.flatMap(({ text, isPrivate }) => (isPrivate ? [] : text)),
   };
 }
 
-/** If Git tracks no file of a lab, nothing sets one of them apart, and all count as tracked. */
+/** Outside a repository, or if Git tracks no file of a lab, nothing sets one of them apart, and all count as tracked. */
 function createTrackedTest(topology: Topology, hasCopies: boolean): (source: string, relativePath: string) => boolean {
   if (topology.trackedFiles === undefined) return () => true;
   const tracked = new Set(topology.trackedFiles.copies);
   const copies = hasCopies ? [] : planCopies(withoutSpecialFiles(topology)).copies;
   const copiesBySource = new Map(copies.map(({ from, to }) => [from, to]));
   return (source, relativePath) => tracked.has(join(copiesBySource.get(source) ?? source, relativePath));
-}
-
-function isScript(path: string, text: string): boolean {
-  return PROGRAM_FILE.test(path) || /\.(?:ba)?sh$/u.test(path) || text.startsWith('#!');
 }
 
 function findInFile(path: string, text: string): readonly string[] {

@@ -1,11 +1,12 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { unique } from '../../../base/collections/lists.ts';
 import { exists, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { tryRun } from '../../../base/linux/process/try-run.ts';
 import { addSecrets } from '../../../experiment/secrets/find-in-data.ts';
-import { listAssignments, listPrivateValues } from '../../../experiment/secrets/private-values.ts';
+import { listAssignments, listPrivateValues, mayHoldSecret } from '../../../experiment/secrets/private-values.ts';
 import { planCopies } from '../../../model/topology/plan-copies.ts';
-import type { Topology } from '../../../model/topology/topology.ts';
+import type { IgnoredSetting, Topology } from '../../../model/topology/topology.ts';
 import { withoutSpecialFiles } from '../bound/bound-entries.ts';
 import type { LoadedLab } from './read-lab.ts';
 import { selectUsed } from './with-secrets.ts';
@@ -21,15 +22,19 @@ export async function withTrackedFiles(lab: LoadedLab): Promise<LoadedLab> {
     from: toRealPath(from),
     to,
   }));
-  const tracked = await withoutUntrackedTargets(
-    await listTrackedFiles([...labFiles, ...sideFiles.keys().map(toRealPath), ...copies.map(({ from }) => from)]),
-  );
+  const { files, isUnreadable } = await listTrackedFiles([
+    ...labFiles,
+    ...sideFiles.keys().map(toRealPath),
+    ...copies.map(({ from }) => from),
+  ]);
+  const tracked = await withoutUntrackedTargets(files);
+  const usesGit = tracked.length > 0 || isUnreadable;
   // Without Git, only its name shows that a file is kept apart from the lab.
-  const privateTexts = [...sideFiles].flatMap(([path, text]) =>
-    (tracked.length === 0 ? /\benv\b/u.test(basename(path)) : !tracked.includes(toRealPath(path))) ? text : [],
-  );
-  const topology = addSecrets(lab.topology, { privateValues: findPrivateVariables(lab, privateTexts) });
-  if (tracked.length === 0) return { ...lab, topology };
+  const isPrivate = (path: string): boolean =>
+    usesGit ? !tracked.includes(toRealPath(path)) : /\benv\b/u.test(basename(path));
+  const privateFiles = [...new Map([[lab.topology.file, lab.text], ...sideFiles])].filter(([path]) => isPrivate(path));
+  const topology = addSecrets(lab.topology, { privateValues: findPrivateVariables(lab, privateFiles, labFiles) });
+  if (!usesGit) return { ...lab, topology };
   const copiesBySource = Map.groupBy(copies, ({ from }) => from);
   const listCopies = (file: string, source: string): readonly string[] => [
     ...(copiesBySource.get(source) ?? []).map(({ to }) => join(to, relative(source, file))),
@@ -39,12 +44,22 @@ export async function withTrackedFiles(lab: LoadedLab): Promise<LoadedLab> {
     hasLabFile: labFiles.every((path) => tracked.includes(path)),
     copies: tracked.flatMap((file) => listCopies(file, file)),
   };
-  return { ...lab, topology: { ...topology, trackedFiles } };
+  const notHonoured = [...topology.notHonoured, ...(isUnreadable ? [toGitNotice(topology.file)] : [])];
+  return { ...lab, topology: { ...topology, trackedFiles, notHonoured } };
+}
+
+/** The event log has this notice, so it must not have a path that differs between machines. */
+function toGitNotice(file: string): IgnoredSetting {
+  const message =
+    'Git cannot read the repository, so chaos treats all files of the lab as untracked, and does not quote them. ' +
+    'If another user owns it, run this in its top directory: git config --global --add safe.directory "$PWD"';
+  return { key: 'git', message, position: { file, line: 1, column: 1 } };
 }
 
 function findPrivateVariables(
   { text, variables = [], topology }: LoadedLab,
-  files: readonly string[],
+  files: readonly (readonly [path: string, text: string])[],
+  labFiles: readonly string[],
 ): readonly string[] {
   const names = new Set([
     ...(text.match(/\w+/gu) ?? []),
@@ -54,13 +69,20 @@ function findPrivateVariables(
   const fromEnvironment = Object.entries(process.env).flatMap(([name, value = '']) =>
     names.has(name) ? [[name, value] as const] : [],
   );
-  return selectUsed(topology, listPrivateValues([...fromEnvironment, ...files.flatMap(listAssignments)]));
+  const nodeVariables = topology.nodes.flatMap(({ env }) => Object.entries(env));
+  // The other values of a lab file are commands and settings.
+  const fromFiles = files.flatMap(([path, content]) =>
+    labFiles.includes(toRealPath(path))
+      ? nodeVariables.filter(([, value]) => content.includes(value))
+      : listAssignments(content),
+  );
+  return selectUsed(topology, unique(listPrivateValues([...fromEnvironment, ...fromFiles])).filter(mayHoldSecret));
 }
 
 /** A node gets the target of a symbolic link, and a tracked link can lead to a file that is not tracked. */
 async function withoutUntrackedTargets(tracked: readonly string[]): Promise<readonly string[]> {
   const targets = tracked.map(toRealPath);
-  const trackedTargets = new Set(await listTrackedFiles(targets.filter((target, i) => target !== tracked[i])));
+  const trackedTargets = new Set((await listTrackedFiles(targets.filter((target, i) => target !== tracked[i]))).files);
   return tracked.filter((path, i) => targets[i] === path || trackedTargets.has(targets[i]!));
 }
 
@@ -68,15 +90,23 @@ function toRealPath(path: string): string {
   return readOrDefault('', () => realpathSync(path));
 }
 
-/** Returns the absolute paths of the tracked files that are at or below the given paths. */
-async function listTrackedFiles(paths: readonly string[]): Promise<readonly string[]> {
-  const lists = [...Map.groupBy(paths, findRepository)].map(async ([root, own]) => {
-    if (root === undefined) return [];
+/**
+ * Returns the absolute paths of the tracked files that are at or below the given paths, and whether Git has failed to
+ * read a repository, such as one that another user owns.
+ */
+async function listTrackedFiles(
+  paths: readonly string[],
+): Promise<{ readonly files: readonly string[]; readonly isUnreadable: boolean }> {
+  const files: string[] = [];
+  let isUnreadable = false;
+  for (const [root, own] of Map.groupBy(paths, findRepository)) {
+    if (root === undefined) continue;
     const argv = ['git', '-C', root, '--literal-pathspecs', 'ls-files', '-z', '--', ...own];
-    const output = (await tryRun(argv, { timeout: 30_000, maxBuffer: Infinity })) ?? '';
-    return output.split('\0').flatMap((name) => (name === '' ? [] : join(root, name)));
-  });
-  return (await Promise.all(lists)).flat();
+    const output = await tryRun(argv, { timeout: 30_000, maxBuffer: Infinity });
+    isUnreadable ||= output === undefined;
+    for (const name of output?.split('\0') ?? []) if (name !== '') files.push(join(root, name));
+  }
+  return { files, isUnreadable };
 }
 
 function findRepository(path: string): string | undefined {

@@ -14,7 +14,11 @@ import {
 import { findGeneratedWords, findSecretRanges, findSecrets } from '../../../experiment/secrets/find-in-text.ts';
 import { joinCommand, listCommands } from '../../../experiment/secrets/lab-commands.ts';
 import { createMasker, maskData, type Masker, type QuotedTexts } from '../../../experiment/secrets/masker.ts';
-import { findPrivateRanges } from '../../../experiment/secrets/private-values.ts';
+import {
+  findPrivateRanges,
+  listUrlCredentials,
+  selectUnusualValues,
+} from '../../../experiment/secrets/private-values.ts';
 import { ScenarioSecrets } from '../../../experiment/secrets/scenario-secrets.ts';
 import { createSettingsMasker } from '../../../experiment/secrets/settings-masker.ts';
 import { formatParamValue } from '../../../input/scenario/params.ts';
@@ -71,9 +75,11 @@ export class RunSecrets {
     // The history identifies runs and results by these texts, so a guess must not change them.
     const identity = [...names, ...this.#maskAssignments(command)];
     const isInIdentity = createWordTest(identity);
-    const isPublic = createWordTest([...identity, scenarioText, labText, ...files.publicTexts]);
+    const publicLabText = topology.trackedFiles?.hasLabFile === false ? '' : labText;
+    const isPublic = createWordTest([...identity, scenarioText, publicLabText, ...files.publicTexts]);
     const privateValues = [...(topology.secrets?.privateValues ?? []), ...files.privateValues];
     const quoted = [
+      ...listUrlCredentials(privateValues),
       ...files.privateLines.map((line) => [line, findPrivateRanges(line, { isPublic })] as const),
       ...listCommands([plan.steps, plan.probes, plan.observers, topology.nodes]).map(
         (words) =>
@@ -82,7 +88,7 @@ export class RunSecrets {
     ];
     this.#quoted = new Map(quoted.filter(([, ranges]) => ranges.length > 0));
     this.mask = createMasker(
-      [...withoutNames(secrets, names), ...privateValues.filter((value) => !isPublic(value))],
+      [...withoutNames(secrets, names), ...selectUnusualValues(privateValues).filter((value) => !isPublic(value))],
       guesses.filter((word) => !isInIdentity(word)),
       this.#quoted,
     );

@@ -31,7 +31,7 @@ describe('findChangedInputs', () => {
     execFileSync('git', ['-C', lab, 'add', '--', '.', ':!*.local']);
     const { topology } = await withTrackedFiles({
       text: '',
-      topology: { file: join(lab, 'lab.clab.yml'), nodes, links: [] },
+      topology: { file: join(lab, 'lab.clab.yml'), nodes, links: [], notHonoured: [] },
     });
     const plan = { file: 'run.yml', topology, params, checks: [], probes: [], observers: [] };
     const runFields = {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createMasker } from '../../../../../src/experiment/secrets/masker.ts';
 import { readScenario } from '../../../../../src/input/scenario/read-scenario.ts';
 import { readRunSecrets } from '../../../../../src/orchestration/runner/directory/read-run-secrets.ts';
 import {
@@ -144,6 +145,19 @@ timeline:
   });
 });
 
+describe('the words after a password', () => {
+  for (const form of [
+    'curl -u admin:X http://db/',
+    'curl -H "API-Key: X" http://db/',
+    'vtysh -c "neighbor 10.0.0.2 password X" -c "neighbor 10.0.0.2 shutdown"',
+    'redis-cli -a $pw config set appendfsync always',
+  ]) {
+    it(`stay readable in: ${form}`, () => {
+      assert.equal(createMasker([])(form.replace('X', 'herring'), 'quote'), form.replace('X', '***'));
+    });
+  }
+});
+
 describe('the command that repeats a run', () => {
   it('loses only its secrets, even if the name of the scenario is about credentials', () => {
     const scenarioText = `${HEAD}params: { password: herring }\nrecovery: 1s\n`;
@@ -171,6 +185,10 @@ describe('the definitions that the gate compares', () => {
     `params: { password: X }\n${toStep('echo, changeme')}`,
     toStep('redis-cli, -a, X'),
     toStep('rabbitmqctl, change_password, app, X'),
+    toStep('redis-cli, auth, default, X'),
+    toStep("sh, -c, 'redis-cli auth bob X'"),
+    toStep('redis-cli, acl, setuser, bob, "on", ">X"'),
+    toStep(`sh, -c, 'curl -H "X-API-Key: X" http://db/'`),
     toStep('sqlcmd, -U, sa, -P, X'),
     toStep("sh, -c, 'PGPASSWORD=X psql'"),
     toStep("sh, -c, 'REDISPASS=X redis-server'"),

@@ -11,7 +11,7 @@ import { useTempDirectory } from '../../../../scratch.ts';
 
 describe('a value whose place does not show that it is a secret', () => {
   const { path } = useTempDirectory();
-  const VARIABLES = { TEST_GREETING: 'swordfish', TEST_ROLE: 'primary', TEST_MODE: 'standby', TEST_RATE: '100000' };
+  const VARIABLES = { TEST_GREETING: 'sw0rdfish', TEST_ROLE: 'primary!', TEST_MODE: 'MASTER', TEST_RATE: '100000' };
   before(() => Object.assign(process.env, VARIABLES));
   after(() => Object.keys(VARIABLES).forEach((name) => Reflect.deleteProperty(process.env, name)));
 
@@ -31,21 +31,43 @@ describe('a value whose place does not show that it is a secret', () => {
 
   it('is masked if it comes from the environment, unless it is a setting or the lab has that word too', async () => {
     const env = 'env: { A: $TEST_GREETING, B: $TEST_ROLE, C: $TEST_MODE, D: $TEST_RATE }, binds: [start.sh:/start.sh]';
-    const { secrets } = await plan(env, { 'start.sh': '[ "$B" = primary ] && promote\n' });
-    assert.equal(secrets.mask('swordfish primary standby 100000'), '*** primary standby 100000');
+    const { secrets } = await plan(env, { 'start.sh': '[ "$B" = primary! ] && promote\n' });
+    assert.equal(secrets.mask('sw0rdfish primary! MASTER 100000'), '*** primary! MASTER 100000');
   });
 
   it('is masked if it comes from a file of variables that Git does not track', async () => {
-    const files = { 'local.env': 'GREETING="herring"\n', 'shared.env': 'FAREWELL=goodbye\n' };
+    const files = {
+      'local.env': 'GREETING="her-Ring7"\nROLE=backup\nDOOR=red fish blue fish\n',
+      'shared.env': 'FAREWELL=goodbye!\n',
+    };
     const { secrets } = await plan('env-files: [local.env, shared.env]', files);
-    assert.equal(secrets.mask('herring goodbye'), '*** goodbye');
+    assert.equal(secrets.mask('her-Ring7 backup goodbye! red fish blue fish'), '*** backup goodbye! ***');
+  });
+
+  it('is masked if it is the user or a query value of a private URL, but only in that place', async () => {
+    const files = { 'local.env': 'A=redis://herring@db:6379\nB=https://api/v1?k=sardine&limit=10\n' };
+    const { secrets } = await plan('env-files: [local.env]', files);
+    assert.equal(
+      secrets.mask('herring: redis://herring@db:6379, GET /v1?k=sardine&limit=10'),
+      'herring: redis://***@db:6379, GET /v1?k=***&limit=10',
+    );
+  });
+
+  it('is masked if it comes from a Compose override file that Git does not track', async () => {
+    const files = {
+      'compose.yaml': 'services: { app: { image: chaos/linux, environment: { A: goodbye! } } }\n',
+      'compose.override.yaml': 'services: { app: { environment: { B: hello!, C: backup } } }\n',
+      '.gitignore': '*.override.yaml\n',
+      'a.yml': 'name: a\nlab: compose.yaml\nrecovery: 1s\n',
+    };
+    assert.equal((await plan('', files)).secrets.mask('hello! backup goodbye!'), '*** backup goodbye!');
   });
 
   const FILES = {
     'local.conf':
-      'state BACKUP\n# keep it running\npasword turbot now\ngreeting swordfish\nlogin joe herring\nid Pike_9x 1\n',
-    'local.word': 'sardine\n',
-    'local.sh': 'echo "Token expired"\necho connection restored\nGREETING=mackerel\nconnect left halibut\n',
+      'state BACKUP\n# keep it running\npasword turbot now\ngreeting sw0rdfish\nid Pike_9xy 1\nbackend web_servers\njoe,herring,admin\n',
+    'local.word': 'sard1ne\n',
+    'local.sh': 'echo "Token expired"\necho connection restored\nGREETING=mackerel!\nconnect left halibut\n',
     'shared.conf': 'farewell goodnight\n',
   };
   const BINDS = `binds: [${Object.keys(FILES).map((name) => `${name}:/${name}`)}]`;
@@ -54,18 +76,27 @@ describe('a value whose place does not show that it is a secret', () => {
     const { request, secrets: planned } = await plan(BINDS, FILES);
     const { run, directory } = fillRunDirectory(join(path(), 'run'), { ...request, pauseAt: null });
     for (const { mask } of [planned, readRunSecrets(run, directory)]) {
-      assert.equal(mask('got swordfish herring Pike_9x sardine mackerel'), 'got *** *** *** *** ***');
+      assert.equal(mask('got sw0rdfish Pike_9xy sard1ne mackerel!'), 'got *** *** *** ***');
+      assert.equal(mask('bad line joe,herring,admin'), 'bad line joe,***');
+      assert.equal(mask('line 6: backend web_servers'), 'line 6: backend ***');
       assert.equal(mask('line 3: unknown command: pasword turbot now'), 'line 3: unknown command: pasword *** ***');
       assert.equal(mask('connect left halibut: exit code 1'), 'connect left ***: exit code 1');
-      const ordinary = 'Entering BACKUP STATE, running now. Token expired, connection restored, goodnight';
+      const ordinary =
+        'Entering BACKUP STATE, running now. Token expired, connection restored, goodnight, backend web_servers is down, entering state BACKUP';
       assert.equal(mask(ordinary), ordinary);
     }
   });
 
   it('stays readable in a lab without Git, except in a file of variables', async () => {
-    const files = { ...FILES, 'a.env': 'GREETING=anchovy\n' };
+    const files = { ...FILES, 'a.env': 'GREETING=anch0vy\n' };
     const { secrets } = await plan(`${BINDS}, env-files: [a.env]`, files, { hasGit: false });
-    assert.equal(secrets.mask('greeting swordfish anchovy'), 'greeting swordfish ***');
+    assert.equal(secrets.mask('greeting sw0rdfish anch0vy'), 'greeting sw0rdfish ***');
+  });
+
+  it('is masked in each file of a repository that Git cannot read, with one note', async () => {
+    const { request, secrets } = await plan(BINDS, { ...FILES, '.git': 'invalid\n' }, { hasGit: false });
+    assert.equal(secrets.mask('sw0rdfish: farewell goodnight'), '***: farewell ***');
+    assert.equal(request.plan.topology.notHonoured.filter(({ message }) => /safe\.directory/u.test(message)).length, 1);
   });
 
   for (const [node, files] of [
