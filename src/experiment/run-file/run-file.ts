@@ -42,6 +42,8 @@ export interface RunSources {
   readonly byName?: Readonly<Record<string, string>>;
   /** The nodes and links, with the values of their variables. Absent in files of older versions. */
   readonly topology?: string;
+  /** The lab and its mounted files with their secrets masked. Absent if they have none. */
+  readonly withoutSecrets?: string;
   /**
    * The checksum of engine.json and the lab date. With the same files and build, these two determine the result on the
    * warp clock.

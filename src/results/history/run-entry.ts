@@ -71,6 +71,13 @@ export function hasSameLab(a: RunEntry, b: RunEntry): boolean {
   return a.madeOf['lab'] !== undefined && getKey(a) === getKey(b);
 }
 
+/** Returns true if the labs of two runs are known to differ at most in their secrets. */
+export function hasSameLabExceptSecrets(a: RunEntry, b: RunEntry): boolean {
+  const checksum = a.inputs?.withoutSecrets;
+  const isSame = checksum !== undefined && checksum === b.inputs?.withoutSecrets;
+  return (isSame && a.madeOf['images'] === b.madeOf['images']) || hasSameLab(a, b);
+}
+
 /** Creates an entry from a report of this version or an older one. */
 export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
   const { run, verdict } = report;

@@ -64,6 +64,7 @@ const run = z.strictObject({
       files: z.record(z.string(), z.string()).describe('The checksum of each file, by its name.'),
       params: z.record(z.string(), z.string()),
       topology: z.string().describe('Checksum of the nodes and links, with the values of their variables.'),
+      withoutSecrets: z.string().optional().describe('Checksum of a lab that has secrets, with those masked.'),
     })
     .optional()
     .describe('The inputs that the gate names if they change.'),

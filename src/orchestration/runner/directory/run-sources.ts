@@ -3,6 +3,7 @@ import { constants, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { compareText } from '../../../base/collections/lists.ts';
 import { shortChecksum, toShortHex } from '../../../base/linux/hash/short-checksum.ts';
+import { hashWithoutSecrets } from './hash-without-secrets.ts';
 import { readChunks } from './read-log-file.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { serializeEngineFile, type EngineFile } from '../../../experiment/run-file/engine-file.ts';
@@ -23,6 +24,8 @@ export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
   });
   const engineFile = serializeEngineFile(run);
   const { nodes, links } = (JSON.parse(engineFile) as EngineFile).plan.topology;
+  const nodesAndLinks = JSON.stringify([nodes, links]);
+  const withoutSecrets = isReadable ? hashWithoutSecrets(run, nodesAndLinks, labDirectory, byCopy) : undefined;
   const [scenario, lab] = [shortChecksum(run.scenarioText), shortChecksum(run.labText)];
   return {
     scenario,
@@ -33,7 +36,8 @@ export function hashRunSources(run: RunFile, labDirectory: string): RunSources {
       [basename(run.plan.file)]: scenario,
       [basename(run.plan.topology.file)]: lab,
     },
-    topology: shortChecksum(JSON.stringify([nodes, links])),
+    topology: shortChecksum(nodesAndLinks),
+    ...(withoutSecrets !== undefined && { withoutSecrets }),
     plan: shortChecksum(engineFile + (run.labDate ?? '')),
   };
 }

@@ -8,7 +8,13 @@ import { isWorseByBounds } from '../compare/compare-bounds.ts';
 import { getResolution } from '../compare/compare-measures.ts';
 import type { ComparedValue } from '../compare/comparison.ts';
 import { explainMeasureGap } from '../compare/missing-evidence.ts';
-import { hasSameInputs, hasSameLab, listLabChecksums, type EntryMeasure, type RunEntry } from '../run-entry.ts';
+import {
+  hasSameInputs,
+  hasSameLabExceptSecrets,
+  listLabChecksums,
+  type EntryMeasure,
+  type RunEntry,
+} from '../run-entry.ts';
 import { classifyDifference, getMagnitude, isAtMost, subtractMeans } from '../statistics/difference.ts';
 import { MARGIN_IN_TOLERANCES, MIN_DETERMINISTIC_RUNS, MIN_RUNS_FOR_INTERVAL } from '../statistics/significance.ts';
 
@@ -139,7 +145,8 @@ function repeatsFirstBatch({ first }: Level, batch: Samples): boolean {
   const hasEnoughSeeds = new Set(batch.map(({ run }) => run.seed)).size >= MIN_RUNS_FOR_INTERVAL;
   return batch.every(({ run, value }) =>
     first.some(
-      (old) => old.run.seed === run.seed && old.value === value && (hasEnoughSeeds || hasSameLab(run, old.run)),
+      (old) =>
+        old.run.seed === run.seed && old.value === value && (hasEnoughSeeds || hasSameLabExceptSecrets(run, old.run)),
     ),
   );
 }

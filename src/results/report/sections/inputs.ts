@@ -6,10 +6,10 @@ import type { RunSecrets } from '../secrets/run-secrets.ts';
 
 /** Describes the inputs of a run, so that the history can name those that have changed without the run's directory. */
 export function describeInputs(run: RunFile, secrets: RunSecrets): Pick<ReportRun, 'inputs'> {
-  const { byName: files, topology } = run.sources ?? {};
+  const { byName: files, topology, withoutSecrets } = run.sources ?? {};
   if (files === undefined || topology === undefined) return {};
   const params = mapValues(run.plan.params, (_, name) => secrets.mask(formatParameter(run, name)));
-  return { inputs: { files, params, topology } };
+  return { inputs: { files, params, topology, ...(withoutSecrets !== undefined && { withoutSecrets }) } };
 }
 
 export function formatParameter({ plan }: RunFile, name: string): string {

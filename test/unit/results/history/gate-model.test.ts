@@ -481,6 +481,20 @@ describe('the gate over several nights @slow', () => {
     }
   });
 
+  it('passes an equal value with one seed if only a secret of the lab has changed', async () => {
+    const observe = async (day, withoutSecrets, value = 4) => {
+      const [run] = await makeRuns('cut', { ...INITIAL, seeds: 1 }, day);
+      const inputs = { files: {}, params: {}, topology: `day ${day}`, withoutSecrets };
+      const changes = { inputs, digest: `day ${day}`, plan: `day ${day}`, measures: [{ ...run.measures[0], value }] };
+      return { runs: [{ ...run, ...changes }], notRun: [], unreadable: [] };
+    };
+    const gate = async (withoutSecrets, value?) =>
+      evaluateGate(await observe(0, 'same'), await observe(1, withoutSecrets, value), { tolerance: 0.1 }).outcome;
+    assert.equal(await gate('same'), 'nothing-worse');
+    assert.equal(await gate('other'), 'unknown');
+    assert.notEqual(await gate('same', 8), 'nothing-worse');
+  });
+
   it('expects an accepted name when the earlier one returns', async () => {
     const outcomes = await runNights([{}, { scenario: 'other' }, { scenario: 'other', isAccepted: true }, {}]);
     assert.deepEqual(outcomes, ['pass', 'inconclusive', 'pass', 'inconclusive']);

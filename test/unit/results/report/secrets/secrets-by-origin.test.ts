@@ -99,6 +99,20 @@ describe('a value whose place does not show that it is a secret', () => {
     assert.equal(request.plan.topology.notHonoured.filter(({ message }) => /safe\.directory/u.test(message)).length, 1);
   });
 
+  it('does not change the checksum of the lab without its secrets, unlike a setting', async () => {
+    let count = 0;
+    const hash = async (password: string, mode: string) => {
+      const files = { 'redis.conf': `requirepass ${password}\nappendfsync ${mode}\n` };
+      const { request } = await plan(`env: { CACHE: ${password} }, binds: [redis.conf:/redis.conf]`, files, {
+        hasGit: false,
+      });
+      return fillRunDirectory(join(path(), `run${count++}`), { ...request, pauseAt: null }).run.sources.withoutSecrets;
+    };
+    const before = await hash('herring', 'always');
+    assert.equal(await hash('sardine', 'always'), before);
+    assert.notEqual(await hash('herring', 'everysec'), before);
+  });
+
   for (const [node, files] of [
     ["env: { DB_PASSWORD: '${WORD}' }", {}],
     ['binds: [redis.conf:/redis.conf]', { 'redis.conf': 'requirepass herring\n' }],
