@@ -6,8 +6,8 @@ import { findAfterKeyword, type KeywordOptions } from './find-after-keyword.ts';
 import { isPlaceholder } from './find-in-text.ts';
 import type { TextRange } from './text-ranges.ts';
 
-/** No ordinary log line has four given words in a row. */
-const PASSPHRASE = /^\p{L}{3,}(?:[ -]\p{L}{3,}){3,}$/u;
+/** An ordinary log line rarely has three given words in a row. */
+const PASSPHRASE = /^\p{L}{3,}(?:[ -]\p{L}{3,}){2,}(?:[ -]\d+)?$/u;
 const URL_PATTERN = /(?<![\w+.-])[\w+.-]+:\/\/[^\s"'<>]+/gu;
 /** Captures a user without a password, or the value of a query parameter. */
 const URL_CREDENTIAL = /\/\/([^/?:@]+)@|[?&][\w.-]+=([^&#]+)/dgu;

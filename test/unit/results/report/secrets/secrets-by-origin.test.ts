@@ -37,11 +37,11 @@ describe('a value whose place does not show that it is a secret', () => {
 
   it('is masked if it comes from a file of variables that Git does not track', async () => {
     const files = {
-      'local.env': 'GREETING="her-Ring7"\nROLE=backup\nDOOR=red fish blue fish\n',
+      'local.env': 'GREETING="her-Ring7"\nROLE=backup\nDOOR=red-fish-blue-42\n',
       'shared.env': 'FAREWELL=goodbye!\n',
     };
     const { secrets } = await plan('env-files: [local.env, shared.env]', files);
-    assert.equal(secrets.mask('her-Ring7 backup goodbye! red fish blue fish'), '*** backup goodbye! ***');
+    assert.equal(secrets.mask('her-Ring7 backup goodbye! red-fish-blue-42'), '*** backup goodbye! ***');
   });
 
   it('is masked if it is the user or a query value of a private URL, but only in that place', async () => {
