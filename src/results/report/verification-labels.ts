@@ -30,5 +30,5 @@ export function formatEffectName({ quantity }: Pick<ReportDose, 'quantity'>): st
 }
 
 export function formatVerificationResult({ quantity, judged }: Pick<ReportDose, 'quantity' | 'judged'>): string {
-  return quantity === 'carrier' ? 'no packets to measure' : VERIFICATION_RESULT_LABELS[judged];
+  return quantity === 'carrier' ? 'not measured from packets' : VERIFICATION_RESULT_LABELS[judged];
 }

@@ -194,7 +194,9 @@ function describeReady({ ready }: Plan): string {
 
 function describeLeadIn(plan: Plan): readonly string[] {
   const leadInMs = getLeadInMs(plan);
-  return leadInMs === 0 ? [] : [`in simulated time, after a lead-in of ${formatDuration(leadInMs * NS_PER_MS)}`];
+  return leadInMs === 0 || plan.topology.attached !== undefined
+    ? []
+    : [`in simulated time, after a lead-in of ${formatDuration(leadInMs * NS_PER_MS)}`];
 }
 
 function describeRecovery({ recovery }: Plan): string {
@@ -202,8 +204,10 @@ function describeRecovery({ recovery }: Plan): string {
   return `until this is true${formatHold(recovery.holdNs)} (timeout ${formatDuration(recovery.atMostNs)}): ${formatConditions(recovery.conditions)}`;
 }
 
-function describeExtension({ recovery: { extendedNs } }: Plan): readonly string[] {
-  return extendedNs === undefined ? [] : [`at least ${formatDuration(extendedNs)} in simulated time`];
+function describeExtension({ recovery: { extendedNs }, topology }: Plan): readonly string[] {
+  return extendedNs === undefined || topology.attached !== undefined
+    ? []
+    : [`at least ${formatDuration(extendedNs)} in simulated time`];
 }
 
 function formatCheckLine(check: PlannedCheck): string {

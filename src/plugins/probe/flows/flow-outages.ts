@@ -38,7 +38,7 @@ export class FlowOutages {
     if (worst === undefined) return undefined;
     const { flow, fromNs, toNs } = worst;
     const length = toNs === Infinity ? 'until the end of the run' : `for ${formatNs(toNs - fromNs)}`;
-    return `${this.#hitFlows.size} of ${flowCount} flows were hit. The worst was ${nameFlow(flow)}, which was down from ${formatNs(fromNs)} ${length}`;
+    return `${this.#hitFlows.size} of ${flowCount} flows were hit. The worst was ${nameFlow(flow)}, which lost every packet from ${formatNs(fromNs)} ${length}`;
   }
 
   #selectLonger(first: FlowOutage | undefined, second: FlowOutage): FlowOutage {

@@ -222,7 +222,7 @@ describe('fault verification', () => {
     const carrier = { quantity: 'carrier', judged: 'not-counted' } as const;
     assert.deepEqual(
       [formatEffectName(carrier), formatVerificationResult(carrier)],
-      ['carrier removed', 'no packets to measure'],
+      ['carrier removed', 'not measured from packets'],
     );
   });
 });

@@ -3,6 +3,14 @@ import { describePlan } from '../../../../../src/experiment/plan/describe/descri
 import { baseScenario, replaceInBase, kinds, plan } from '../fixture.ts';
 
 describe('describePlan', () => {
+  it('does not mention simulated time for an existing lab', () => {
+    const base = plan(baseScenario);
+    const attached = { lab: 'two-sites', socket: '/run/docker.sock', nodes: [], limits: [] };
+    const recovery = { ...base.recovery, extendedNs: 150e9 };
+    const text = describePlan({ ...base, recovery, topology: { ...base.topology, attached } }, kinds);
+    assert.doesNotMatch(text, /simulated time/u);
+  });
+
   it('describes each step with its time and direction', () => {
     const text = describePlan(plan(baseScenario), kinds);
     assert.equal(

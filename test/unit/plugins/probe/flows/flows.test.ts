@@ -101,12 +101,12 @@ describe('the worst flow', () => {
   it('has the longest outage of its own, and not the most lost packets', () => {
     assert.equal(
       describeRounds([0], [0], [2], [0, 2], [0, 2], []),
-      '2 of 4 flows were hit. The worst was #2, which was down from 30 ms for 30 ms',
+      '2 of 4 flows were hit. The worst was #2, which lost every packet from 30 ms for 30 ms',
     );
   });
 
   it('can be one that never recovers', () => {
-    assert.match(describeRounds([0], [1], [1], [1])!, /#1, which was down from 20 ms until the end/);
+    assert.match(describeRounds([0], [1], [1], [1])!, /#1, which lost every packet from 20 ms until the end/);
   });
 });
 
