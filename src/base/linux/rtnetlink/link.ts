@@ -54,6 +54,9 @@ const IFLA_BR = { STP_STATE: 5, BRIDGE_ID: 11 } as const;
 const IFLA_BRPORT_STATE = 1;
 const RTEXT_FILTER_SKIP_STATS = 8;
 
+/** When any program loads a tunnel module, the kernel adds its device to every network namespace, in the down state. */
+export const FALLBACK_TUNNEL = /^(?:tunl|sit|gre|gretap|erspan|ip_vti|ip6_vti|ip6tnl|ip6gre)0$/u;
+
 const IFF_UP = 0x1;
 const IFF_LOWER_UP = 0x10000;
 

@@ -1,3 +1,5 @@
+import { FALLBACK_TUNNEL } from '../../../base/linux/rtnetlink/link.ts';
+
 /**
  * One object in the JSON output of iproute2. It mixes settings with protocol state, timers and counters. This file
  * converts only the settings to stable text lines that can be compared.
@@ -50,9 +52,6 @@ const STATE_KEYS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
   tun: ['numqueues', 'numdisabled'],
 };
 
-/** When any program loads a tunnel module, the kernel adds its device to every network namespace, in the down state. */
-const FALLBACK_TUNNEL = /^(?:tunl|sit|gre|gretap|erspan|ip_vti|ip6_vti|ip6tnl|ip6gre)0$/u;
-
 /** Converts the output of `ip -j -details link show` to lines such as 'br0: up' and 'br0: bridge stp_state 0'. */
 export function formatLinkSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
@@ -88,8 +87,8 @@ const ADDRESS_STATE_KEYS: readonly string[] = [
 ];
 
 /**
- * Converts the output of `ip -j address show` to lines that start with the address. Omits temporary addresses, which
- * the kernel regenerates (RFC 8981).
+ * Converts the output of `ip -j address show` to lines that start with the address. Omits IPv6 addresses that expire,
+ * because they come and go with router advertisements.
  */
 export function formatAddressSettings(links: readonly IprouteObject[]): readonly string[] {
   return links.flatMap((link) => {
@@ -98,7 +97,7 @@ export function formatAddressSettings(links: readonly IprouteObject[]): readonly
       readonly addr_info?: readonly IprouteObject[];
     };
     return addresses
-      .filter((address) => address['temporary'] !== true)
+      .filter((address) => address['family'] !== 'inet6' || address['dynamic'] !== true)
       .map(({ local, prefixlen, ...rest }) => {
         const details = formatFields(omitKeys(rest, ADDRESS_STATE_KEYS));
         return `${String(local)}/${String(prefixlen)} on ${String(ifname)} ${details}`;
@@ -107,13 +106,18 @@ export function formatAddressSettings(links: readonly IprouteObject[]): readonly
 }
 
 /** A route's age and usage (rta_cacheinfo). */
-const ROUTE_STATE_KEYS: readonly string[] = ['expires', 'error', 'users', 'used', 'age'];
+const ROUTE_STATE_KEYS: readonly string[] = ['error', 'users', 'used', 'age'];
 /** The flags that describe the state of a next hop. */
 const NEXTHOP_STATE_FLAGS: readonly string[] = ['linkdown', 'dead', 'offload', 'trap', 'rt_offload'];
 
-/** Converts the output of `ip -j route show`. Omits the `local` table, which the kernel derives from the addresses. */
+/**
+ * Converts the output of `ip -j route show`. Omits the `local` table, which the kernel derives from the addresses, and
+ * routes that expire, such as the prefix of a router advertisement.
+ */
 export function formatRouteSettings(routes: readonly IprouteObject[]): readonly string[] {
-  return routes.filter(({ table }) => table !== 'local').map((route) => formatFields(withoutRouteState(route)));
+  return routes
+    .filter(({ table, expires }) => table !== 'local' && expires === undefined)
+    .map((route) => formatFields(withoutRouteState(route)));
 }
 
 function withoutRouteState(route: IprouteObject): IprouteObject {

@@ -56,15 +56,15 @@ describe('the network settings of a node', () => {
     ]);
   });
 
-  it('lists addresses without their lifetimes, and omits temporary addresses', () => {
-    const output = (lifetimeS: number, temporary: string): string =>
-      `[{"ifname":"eth0","operstate":"UP","addr_info":[{"family":"inet","local":"10.0.0.7","prefixlen":24,"scope":"global","dynamic":true,"label":"eth0","valid_life_time":${String(lifetimeS)},"preferred_life_time":${String(lifetimeS)}},{"family":"inet6","local":"${temporary}","prefixlen":64,"scope":"global","temporary":true,"dynamic":true,"valid_life_time":${String(lifetimeS)}}]}]`;
+  it('lists addresses without their lifetimes, and omits IPv6 addresses that expire', () => {
+    const output = (lifetimeS: number, slaac: string): string =>
+      `[{"ifname":"eth0","operstate":"UP","addr_info":[{"family":"inet","local":"10.0.0.7","prefixlen":24,"scope":"global","dynamic":true,"label":"eth0","valid_life_time":${String(lifetimeS)},"preferred_life_time":${String(lifetimeS)}},{"family":"inet6","local":"${slaac}","prefixlen":64,"scope":"global","mngtmpaddr":true,"dynamic":true,"valid_life_time":${String(lifetimeS)}}]}]`;
     const lines = formatAddressSettings(parseJsonLists(output(3600, '2001:db8::1')));
     assert.deepEqual(lines, ['10.0.0.7/24 on eth0 family inet scope global dynamic label eth0']);
     assert.deepEqual(formatAddressSettings(parseJsonLists(output(3540, '2001:db8::2'))), lines);
   });
 
-  it('lists routes without their age and next hop state, and omits local routes', () => {
+  it('lists routes without their next hop state, and omits local routes and those that expire', () => {
     const output = `[{"dst":"default","gateway":"10.0.0.1","dev":"eth0","flags":["linkdown"]}]
 [ ]
 [{"type":"local","dst":"10.0.0.7","dev":"eth0","table":"local","prefsrc":"10.0.0.7","flags":[]}]
@@ -73,7 +73,6 @@ describe('the network settings of a node', () => {
 `;
     assert.deepEqual(formatRouteSettings(parseJsonLists(output)), [
       'dst default gateway 10.0.0.1 dev eth0',
-      'dst 2001:db8::/64 dev eth0 metric 256 pref medium',
       'dst 10.9.0.0/16 nexthops [{"gateway":"10.0.0.2","dev":"eth1","weight":1,"flags":["onlink"]}]',
     ]);
   });
