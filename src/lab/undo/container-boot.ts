@@ -9,7 +9,10 @@ import type { NetlinkRequest } from '../../base/linux/netlink/message.ts';
 import { inNetns } from '../../base/linux/syscall/namespaces.ts';
 import { createDockerClient, dockerStatusCode, nullIfGone } from './docker.ts';
 import { inNetnsOf } from './network.ts';
+import { buildLinkRequests } from './network-state/link-settings.ts';
+import { sendEachRequest } from './network-state/messages.ts';
 import { restoreNetwork } from './network-state/restore.ts';
+import { restoreSysctls } from './network-state/sysctls.ts';
 import type { ParkingNamespace } from './parking-namespace.ts';
 import type { ContainerBoot } from './undo-action.ts';
 
@@ -80,6 +83,13 @@ export async function bootContainer(
   }
   parking.remove();
   const pid = await getPid(container);
+  inNetnsOf(pid, () => {
+    // The comparison after the run reports a setting that the kernel refuses.
+    withNetlink((socket) =>
+      sendEachRequest(socket, buildLinkRequests(socket, boot.linkSettings ?? [], boot.interfaces), new Set()),
+    );
+    restoreSysctls(boot.sysctls ?? {});
+  });
   await restoreNetwork({ inNet: (body) => inNetnsOf(pid, body) }, boot.network ?? {});
   return `${boot.node}: the container is running with its links`;
 }
@@ -105,6 +115,8 @@ async function returnLinks(
   withFile(path, 'r', (netnsFd) =>
     parking.use((parkingFd) => changeLinks(parkingFd, boot, ({ index, name }) => moveLink(index, netnsFd, name))),
   );
+  // Without its forwarding setting, a router would accept the first router advertisements like a host.
+  inNetnsOf(pid, () => restoreSysctls(boot.sysctls ?? {}));
   await listener?.onLinksReturned(pid);
   withFile(path, 'r', (netnsFd) => changeLinks(netnsFd, boot, ({ index, name }) => setLinkUp(index, true, name)));
 }
@@ -131,18 +143,22 @@ function changeLinks(
   );
 }
 
-/** Docker gives a starting container the first free address, which can be that of another stopped node. */
+/**
+ * Docker gives a starting container the first free address, which can be that of another stopped node. It ignores a
+ * request to connect a container that is already connected, so the container is disconnected first.
+ */
 async function keepManagementAddresses(docker: Docker, { container, management }: ContainerBoot): Promise<void> {
   const { Networks } = (await docker.getContainer(container.id).inspect()).NetworkSettings;
-  for (const [name, IPAMConfig] of Object.entries(management)) {
-    const { Aliases, DriverOpts, IPAMConfig: fixed } = (Networks[name] ?? {}) as Docker.EndpointSettings;
-    if (fixed?.IPv4Address) continue;
-    const request = { Container: container.id, EndpointConfig: { IPAMConfig, Aliases, DriverOpts } };
+  for (const [name, EndpointConfig] of Object.entries(management)) {
+    const current = Networks[name] as Docker.EndpointSettings | undefined;
+    if (current?.IPAMConfig?.IPv4Address) continue;
+    const network = docker.getNetwork(name);
+    const request = { Container: container.id };
+    if (current !== undefined) await network.disconnect(request);
     // Docker refuses a fixed address in a subnet that it has chosen itself. That must not prevent the boot.
-    await docker
-      .getNetwork(name)
-      .connect(request)
-      .catch(() => undefined);
+    await network
+      .connect({ ...request, EndpointConfig })
+      .catch(() => network.connect({ ...request, EndpointConfig: { ...EndpointConfig, IPAMConfig: {} } }));
   }
 }
 

@@ -1,3 +1,5 @@
+import type { LinkSettings } from './network-state/link-settings.ts';
+import type { SavedSysctls } from './network-state/sysctls.ts';
 import type { CertificateFiles, StoreLogin } from '../database/database.ts';
 import type { DatabaseName } from '../database/registry.ts';
 
@@ -177,6 +179,7 @@ export interface SavedNetwork {
   readonly routes: readonly string[];
   readonly nextHops?: readonly string[];
   readonly neighbors?: readonly string[];
+  readonly rules?: readonly string[];
   /**
    * The interfaces stacked on the saved interface, such as VLANs. Their state is saved because the kernel brings up
    * every VLAN with its parent, even a VLAN that was down.
@@ -286,12 +289,21 @@ export interface ContainerBoot {
   readonly name: string;
   /** The interfaces that containerlab has added. They would be deleted with the container's network namespace. */
   readonly interfaces: readonly string[];
-  /** The addresses that Docker has chosen, by the name of the network. */
-  readonly management: Readonly<Record<string, { readonly IPv4Address: string; readonly IPv6Address: string }>>;
+  /** The settings that keep the addresses that Docker has chosen, by the name of the network. */
+  readonly management: Readonly<Record<string, ManagementEndpoint>>;
   /** The node's `exec` lines. */
   readonly exec: readonly (readonly string[])[];
-  /** The addresses and routes that the node's own startup does not add. */
+  /** The addresses, routes, rules and neighbors that the node's own startup does not add. */
   readonly network?: SavedNetwork;
+  readonly linkSettings?: readonly LinkSettings[];
+  readonly sysctls?: SavedSysctls;
+}
+
+/** A part of Docker's `EndpointSettings`. */
+interface ManagementEndpoint {
+  readonly IPAMConfig: { readonly IPv4Address: string; readonly IPv6Address: string };
+  readonly Aliases?: string[] | undefined;
+  readonly DriverOpts?: Record<string, string> | undefined;
 }
 
 /** Gives the port of a VM its carrier back. */

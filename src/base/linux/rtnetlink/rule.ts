@@ -9,7 +9,7 @@ import { AF } from '../socket/socket-options.ts';
 export const RTM_RULE = { NEW: 32, DEL: 33, GET: 34 } as const;
 
 /** The attributes that chaos supports. */
-const FRA = { DST: 1, PRIORITY: 6, SUPPRESS_PREFIXLEN: 14, TABLE: 15, L3MDEV: 19, PROTOCOL: 21 } as const;
+export const FRA = { DST: 1, PRIORITY: 6, SUPPRESS_PREFIXLEN: 14, TABLE: 15, L3MDEV: 19, PROTOCOL: 21 } as const;
 const KNOWN_ATTRIBUTES: ReadonlySet<number> = new Set(Object.values(FRA));
 /** The ip-rule(8) keywords for common unsupported attributes. */
 const KEYWORDS: Readonly<Record<number, string>> = {

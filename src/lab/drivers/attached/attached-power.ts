@@ -4,6 +4,8 @@ import { formatShellCommand } from '../../../base/text/shlex.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import { bootContainer, disconnectContainer, killContainer } from '../../undo/container-boot.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
+import { listLinkSettings } from '../../undo/network-state/link-settings.ts';
+import { saveSysctls } from '../../undo/network-state/sysctls.ts';
 import { ParkingNamespace } from '../../undo/parking-namespace.ts';
 import type { ContainerBoot } from '../../undo/undo-action.ts';
 import type { ContainerNode } from '../containerlab/containers/container-node.ts';
@@ -123,7 +125,11 @@ export class AttachedPower implements NodePower {
 function readBoot(node: ContainerNode, info: Docker.ContainerInspectInfo, topology: Topology): ContainerBoot {
   const management = Object.entries(info.NetworkSettings.Networks)
     .filter(([, { IPAddress }]) => IPAddress !== '')
-    .map(([name, each]) => [name, { IPv4Address: each.IPAddress, IPv6Address: each.GlobalIPv6Address }] as const);
+    .map(([name, each]) => {
+      const { Aliases, DriverOpts } = each as Docker.EndpointSettings;
+      const IPAMConfig = { IPv4Address: each.IPAddress, IPv6Address: each.GlobalIPv6Address };
+      return [name, { IPAMConfig, Aliases, DriverOpts }] as const;
+    });
   const startup = node.topology.vendor === undefined ? readStartupText(node.topology, info) : undefined;
   return withNodeNetlink(node, (socket) => {
     const interfaces = classifyInterfaces(socket, node.name, topology);
@@ -134,7 +140,11 @@ function readBoot(node: ContainerNode, info: Docker.ContainerInspectInfo, topolo
       interfaces: interfaces.links.map(({ name }) => name),
       management: Object.fromEntries(management),
       exec: node.topology.exec,
-      ...(startup !== undefined && { network: readManualNetwork(socket, interfaces, startup).saved }),
+      ...(startup !== undefined && {
+        network: readManualNetwork(socket, interfaces, startup).saved,
+        linkSettings: listLinkSettings(socket),
+        sysctls: saveSysctls(),
+      }),
     };
   });
 }

@@ -5,29 +5,36 @@ import { withNetlink, type NetlinkSocket } from '../../../base/linux/netlink/soc
 import { Nftables } from '../../../base/linux/nftables/nftables.ts';
 import { IDLE_PROGRAMS } from '../../../base/linux/process/process-details.ts';
 import { processesSharingNetns, readArgv, type ProcessInfo } from '../../../base/linux/process/processes.ts';
-import { listLinks } from '../../../base/linux/rtnetlink/link.ts';
-import { decodeQdisc, dumpQdiscs, TC_ROOT } from '../../../base/linux/rtnetlink/qdisc.ts';
+import { FALLBACK_TUNNEL } from '../../../base/linux/rtnetlink/link.ts';
+import { decodeQdisc, dumpQdiscs } from '../../../base/linux/rtnetlink/qdisc.ts';
 import { inNetnsOf } from '../../undo/network.ts';
 import type { Topology, TopologyNode } from '../../../model/topology/topology.ts';
 import { execInContainer } from '../containerlab/containers/container-exec.ts';
 import { readManualNetwork } from './manual-network.ts';
 import { classifyInterfaces, type NodeInterfaces } from './node-interfaces.ts';
 import { countMentions, readStartupText } from './startup-text.ts';
+import { findUnsavedFrrLines } from './unsaved-frr-lines.ts';
 
 const VTYSH_TIMEOUT_MS = 20_000;
-/** The lines that FRR prints without being configured, and those that only open or close a section. */
-const IMPLIED_FRR_LINE =
-  /^(?:$|!|end$|exit|Building |Current |frr |hostname |domainname |log |line vty|(?:no )?service integrated|(?:no )?ip(?:v6)? forwarding|interface |vrf |address-family )/u;
+/** The kernel creates `pimreg` for a multicast routing daemon. */
+const IMPLIED_DEVICE = /^(?:lo|pim6?reg\d*)$/u;
+
+export interface UnsavedConfiguration {
+  /** Lines of FRR's running configuration. They can contain passwords. */
+  readonly frrLines: readonly string[];
+  /** Such as 'interface br0'. */
+  readonly others: readonly string[];
+}
 
 /**
  * Lists the state of a Linux node that a reboot would lose, because nothing in its startup names it. It changes nothing.
- * The addresses and routes that chaos restores itself are left out.
+ * The settings that chaos restores itself are left out.
  */
 export async function findUnsavedConfiguration(
   container: Docker.Container,
   node: TopologyNode,
   topology: Topology,
-): Promise<readonly string[]> {
+): Promise<UnsavedConfiguration> {
   const info = await container.inspect();
   const { Pid: pid } = info.State;
   const startup = readStartupText(node, info);
@@ -46,12 +53,7 @@ export async function findUnsavedConfiguration(
   );
   const hasFrr = processes.some(({ command }) => command === 'zebra');
   const frrLines = hasFrr ? findUnsavedFrrLines(await readFrrConfiguration(container), startup) : [];
-  return unique([
-    // The rest of a line can be a password.
-    ...frrLines.map((line) => `FRR's '${line.replace(/^((?:\S+ ){2}\S+) .*|(password) .*/u, '$1$2 ...')}'`),
-    ...network,
-    ...findUnsavedPrograms(processes, pid, startup),
-  ]);
+  return { frrLines, others: unique([...network, ...findUnsavedPrograms(processes, pid, startup)]) };
 }
 
 async function readFrrConfiguration(container: Docker.Container): Promise<string> {
@@ -61,27 +63,13 @@ async function readFrrConfiguration(container: Docker.Container): Promise<string
   return stdout;
 }
 
-/** Returns the lines that the running configuration has more often than the startup text. */
-export function findUnsavedFrrLines(running: string, startup: string): readonly string[] {
-  // FRR numbers the entries of a list by itself.
-  const normalize = (text: string): string => text.replaceAll(/ seq \d+/gu, '');
-  const saved = normalize(startup);
-  const lines = normalize(running)
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => !IMPLIED_FRR_LINE.test(line));
-  return [...Map.groupBy(lines, (line) => line)].flatMap(([line, { length }]) =>
-    countMentions(saved, line) < length ? line : [],
-  );
-}
-
 function findUnsavedDevices(socket: NetlinkSocket, { own }: NodeInterfaces, startup: string): readonly string[] {
-  // The kernel adds devices such as `gre0` to every namespace, and leaves them down.
-  const up = listLinks(socket).filter(({ adminUp, name }) => adminUp && name !== 'lo');
-  const devices = own.filter(({ index }) => up.some((each) => each.index === index)).map(({ name }) => name);
+  const devices = own
+    .map(({ name }) => name)
+    .filter((name) => !IMPLIED_DEVICE.test(name) && !FALLBACK_TUNNEL.test(name));
   const qdiscs = socket
     .dump(dumpQdiscs(), decodeQdisc)
-    .filter(({ location }) => location.parent === TC_ROOT && location.handle !== 0)
+    .filter(({ location }) => location.handle !== 0)
     .map(({ kind }) => kind);
   const select = (label: string, names: readonly string[]): readonly string[] =>
     names.filter((name) => countMentions(startup, name) === 0).map((name) => `${label} ${name}`);

@@ -27,7 +27,7 @@ export function buildNeighborRequests(
   return saved
     .filter((body) => upInterfaces.has(getNeighborInterfaceIndex(body)) && !existingKeys.has(getKey(body)))
     .map((body) => ({
-      description: `neighbor ${getAddress(body)}`,
+      description: `neighbor ${getNeighborAddress(body)}`,
       type: RTM_NEIGHBOR.NEW,
       flags: NLM_F.CREATE | NLM_F.REPLACE,
       body: Buffer.concat([
@@ -58,11 +58,11 @@ function isStatic(body: Buffer): boolean {
   return state === NUD.PERMANENT || (state === NUD.NOARP && body[HEADER.type] === RTN_UNICAST);
 }
 
-function getAddress(body: Buffer): string {
+export function getNeighborAddress(body: Buffer): string {
   return formatIpBytes(decodeAttributes(body, HEADER.bytes).get(NDA.DST) ?? Buffer.alloc(4));
 }
 
 function getKey(body: Buffer): string {
   const proxy = body.readUInt8(HEADER.flags) & NTF.PROXY;
-  return [getNeighborInterfaceIndex(body), proxy, getAddress(body)].join();
+  return [getNeighborInterfaceIndex(body), proxy, getNeighborAddress(body)].join();
 }

@@ -12,6 +12,7 @@ import { buildNeighborRequests } from './neighbors.ts';
 import { buildNextHopGroupRequests, listNextHops, buildNextHopRequests, parseNextHop } from './next-hops.ts';
 import { listRoutes, parseRoute } from './route-message.ts';
 import { buildRouteRequests } from './routes.ts';
+import { buildRuleRequests } from './rules.ts';
 import { monotonicMs } from './save.ts';
 
 /**
@@ -23,7 +24,7 @@ export const RESTORE_POLL_MS = 50;
 const MAX_SHOWN_ERRORS = 3;
 
 /**
- * Adds the saved addresses, neighbor entries, next hops and routes that are missing from the node, and names them.
+ * Adds the saved addresses, neighbor entries, rules, next hops and routes that are missing from the node, and names them.
  * @throws if the kernel still rejects some of them after a few seconds; all others are restored
  */
 export async function restoreNetwork(
@@ -77,6 +78,7 @@ export function restoreOnce(
     ),
     ...send(buildAddressRequests(addresses, elapsedS)),
     ...send(buildNeighborRequests(socket, decode(saved.neighbors), upInterfaces)),
+    ...send(buildRuleRequests(decode(saved.rules))),
     ...send(buildNextHopRequests(nextHops, listNextHops(socket), upInterfaces)),
     ...send(buildNextHopGroupRequests(nextHops, listNextHops(socket))),
   ];

@@ -1,9 +1,13 @@
-import { joinFirst } from '../../../base/collections/lists.ts';
+import { joinFirst, unique } from '../../../base/collections/lists.ts';
 import { ChaosError, errorMessage, type Problem } from '../../../base/errors/chaos-error.ts';
 import { formatCount } from '../../../base/text/format-count.ts';
 import type { Plan, PlannedStep } from '../../../experiment/plan/plan.ts';
 import { listStoppedNodes } from '../../../experiment/plan/steps/fault-scope.ts';
-import { findUnsavedConfiguration } from '../../../lab/drivers/attached/unsaved-configuration.ts';
+import { createMasker } from '../../../experiment/secrets/masker.ts';
+import {
+  findUnsavedConfiguration,
+  type UnsavedConfiguration,
+} from '../../../lab/drivers/attached/unsaved-configuration.ts';
 import { createDockerClient } from '../../../lab/undo/docker.ts';
 import type { AttachedLab } from '../../../model/topology/topology.ts';
 import type { NodeStopParams } from '../../../plugins/fault/node-stop/node-stop.ts';
@@ -25,20 +29,32 @@ export async function checkNodeStops(
     const node = topology.nodes.find((each) => each.name === name);
     if (node === undefined || node.vendor !== undefined) continue;
     const unsaved = await findUnsavedConfiguration(docker.getContainer(container), node, topology).catch(
-      (error: unknown) => [`whatever chaos could not read (${errorMessage(error)})`],
+      (error: unknown) => ({ frrLines: [], others: [`whatever chaos could not read (${errorMessage(error)})`] }),
     );
-    if (unsaved.length === 0) continue;
-    const loss = `stopping '${name}' loses what its startup files and exec lines do not name: ${joinFirst(unsaved, MAX_SHOWN_ITEMS)}`;
+    if (unsaved.frrLines.length + unsaved.others.length === 0) continue;
+    const { loss, hint } = describeLoss(name, unsaved);
     const refusing = steps.filter((step) => listStoppedNodes([withoutAllowedLosses(step)]).includes(name));
     if (refusing.length === 0) warn(`warning: ${loss}`);
-    for (const { id, position } of refusing) {
-      const hint =
-        "save the configuration, for example with vtysh -c 'write memory', or add 'unsaved: lose' to node-stop";
-      problems.push({ position, message: `step '${id}': ${loss}`, hint });
-    }
+    for (const { id, position } of refusing) problems.push({ position, message: `step '${id}': ${loss}`, hint });
   }
   if (problems.length > 0)
     throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${file}`, { problems });
+}
+
+export function describeLoss(
+  node: string,
+  { frrLines, others }: UnsavedConfiguration,
+): { readonly loss: string; readonly hint: string } {
+  const mask = createMasker([]);
+  const items = unique([...frrLines.map((line) => `FRR's '${mask(line, 'quote')}'`), ...others]);
+  const remedies = [
+    ...(frrLines.length > 0 ? ["save FRR's configuration with vtysh -c 'write memory'"] : []),
+    ...(others.length > 0 ? ["put the missing commands in the node's startup files"] : []),
+  ];
+  return {
+    loss: `stopping '${node}' loses what its startup files and exec lines do not name: ${joinFirst(items, MAX_SHOWN_ITEMS)}`,
+    hint: `${remedies.join(' and ')}, or add 'unsaved: lose' to node-stop`,
+  };
 }
 
 /** Returns the nodes whose configuration a run may lose. */

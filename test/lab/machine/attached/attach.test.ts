@@ -233,22 +233,33 @@ describe('an existing lab', function () {
     return { ...result, output: result.output.replaceAll(/\s+/gu, ' ') };
   }
 
-  it('is not stopped with unsaved configuration, and keeps the addresses of a script @extended', async () => {
+  it('is not stopped with unsaved configuration, and keeps the network settings of a script @extended', async () => {
     await inNode(
       'r2',
       `ip address add 192.0.2.77/32 dev lo; ip route add 198.51.100.0/24 via 10.0.12.1
-      ip link add d0 up type dummy; vtysh -c configure -c 'interface eth1' -c 'ip ospf cost 77'`,
+      ip rule add to 10.88.0.0/16 prohibit; ip neighbor add 10.0.12.50 lladdr 02:00:00:00:00:50 dev eth1
+      sysctl -w net.ipv4.conf.eth1.arp_announce=2; ip link set lo mtu 9000
+      ip link add d0 type dummy; vtysh -c configure -c 'interface eth1' -c 'ip ospf cost 77'`,
     );
     const refused = await runStep('unsaved', 'at: 0s, for: 1s, node-stop: { node: r2 }');
     assertExitCode(refused, 64);
     assert.match(
       refused.output,
-      /unsaved\.yml:5:\d+: step 's0': stopping 'r2' loses .*: FRR's 'ip ospf cost \.\.\.', interface d0 hint/u,
+      /unsaved\.yml:5:\d+: step 's0': stopping 'r2' loses .*: FRR's 'ip ospf cost 77', interface d0 hint/u,
     );
-    const allowed = await runStep('allowed', 'at: 0s, for: 1s, node-stop: { node: r2, unsaved: lose }');
+    const allowed = await runStep('allowed', 'at: 0s, for: 1s, node-stop: { node: [r2, sw], unsaved: lose }');
     assertExitCode(allowed, 0);
     assert.match(allowed.output, /warning: stopping 'r2' loses/u);
-    await inNode('r2', 'ip route del 198.51.100.0/24 via 10.0.12.1 && ip address del 192.0.2.77/32 dev lo');
+    await inNode(
+      'r2',
+      `set -ex; ip route del 198.51.100.0/24 via 10.0.12.1; ip address del 192.0.2.77/32 dev lo
+      ip rule del to 10.88.0.0/16 prohibit; ip neighbor del 10.0.12.50 dev eth1
+      grep -x 2 /proc/sys/net/ipv4/conf/eth1/arp_announce; sysctl -w net.ipv4.conf.eth1.arp_announce=0
+      ip link show lo | grep 'mtu 9000'; ip link set lo mtu 65536`,
+    );
+    // Only a fixed address is safe from another node that boots first.
+    const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.IPAMConfig.IPv4Address}}{{end}}';
+    assert.match(await runOk('docker', 'inspect', '-f', format, 'clab-ring-sw'), /^([\d.]+) \1$/mu);
     await waitForOspf();
     assert.deepEqual(await readNodeState(), initialState);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { countMentions } from '../../../../../src/lab/drivers/attached/startup-text.ts';
-import { findUnsavedFrrLines } from '../../../../../src/lab/drivers/attached/unsaved-configuration.ts';
+import { findUnsavedFrrLines } from '../../../../../src/lab/drivers/attached/unsaved-frr-lines.ts';
 
 const SAVED = `interface eth1
  ip  ospf cost 10
@@ -37,6 +37,27 @@ describe('unsaved configuration', () => {
   it('is not found in what FRR prints for its saved configuration', () => {
     assert.deepEqual(findUnsavedFrrLines(RUNNING, SAVED), []);
   });
+
+  for (const [saved, printed, changed] of [
+    ['passive-interface eth3', 'ip ospf passive', 'ip ospf passive\nip ospf passive'],
+    ['passive-interface default\nno passive-interface eth3', 'no ip ospf passive', 'ip ospf cost 5'],
+    ['router-id 10.0.0.1', 'ospf router-id 10.0.0.1', 'ospf router-id 10.0.0.2'],
+    ['interface eth1 area 0.0.0.0', 'ipv6 ospf6 area 0', 'ipv6 ospf6 area 1'],
+    ['network 10.0.0.1/24 area 0', 'network 10.0.0.0/24 area 0', 'network 10.0.0.0/16 area 0'],
+    ['ip route 10.1.0.0 255.255.0.0 eth1', 'ip route 10.1.0.0/16 eth1', 'ip route 10.1.0.0/24 eth1'],
+    ['ipv6 address 2001:0DB8:0::1/64', 'ipv6 address 2001:db8::1/64', 'ipv6 address 2001:db8::2/64'],
+    [
+      'neighbor eth1 interface\nneighbor eth1 peer-group a',
+      'neighbor eth1 interface peer-group a',
+      'neighbor eth1 interface peer-group b',
+    ],
+    ['frr version 7.5', 'no bgp suppress-duplicates', 'no bgp default ipv4-unicast'],
+  ] as const) {
+    it(`is not found if FRR prints a saved command as '${printed}'`, () => {
+      assert.deepEqual(findUnsavedFrrLines(printed, saved), []);
+      assert.equal(findUnsavedFrrLines(changed, saved).length, 1);
+    });
+  }
 
   it('includes a new line, a changed value, and a saved line that another section now has too', () => {
     for (const line of ['neighbor 10.0.0.1 remote-as 65002', 'ip ospf cost 1', 'ip ospf cost 10'])
