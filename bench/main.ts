@@ -29,7 +29,7 @@ import { worstCaseBenchmark } from './worst-case.ts';
 
 /**
  * `npm run bench -- [--json] [NAME...]` runs the named benchmarks, or all but the long ones.
- * `npm run bench -- findings [PAGE...]` measures the tables of docs/findings.
+ * `npm run bench -- findings [PAGE...]` measures the tables of docs/case-studies.
  */
 const benchmarks: readonly Benchmark[] = [
   startUpBenchmark,

@@ -86,7 +86,7 @@ expect:
     within: 15s
     hold: 10s
 
-# 5. The report: measured values, and a headline that quotes them. docs/findings/flaky-wan.md explains the results.
+# 5. The report: measured values, and a headline that quotes them. docs/case-studies/flaky-wan.md explains the results.
 measure:
   dual-master: { time: gw.masters > 1, during: each step }
   dual-master-episodes: { count: gw.masters > 1, during: each step }

@@ -1,5 +1,5 @@
 /**
- * Reads the commands and the table definitions of a page in docs/findings. A comment above each table defines its cells:
+ * Reads the commands and the table definitions of a page in docs/case-studies. A comment above each table defines its cells:
  *
  *     <!-- table
  *     rows: lost | outage-a
@@ -23,7 +23,7 @@ import { packageRoot } from '../../src/experiment/kernel/package-paths.ts';
 import { readScenario } from '../../src/input/scenario/read-scenario.ts';
 import { expandSweep, type SweepCell } from '../../src/input/scenario/sweep.ts';
 
-export const PAGE_DIRECTORY = join(packageRoot, 'docs', 'findings');
+export const PAGE_DIRECTORY = join(packageRoot, 'docs', 'case-studies');
 
 export interface Command {
   /** The arguments after `chaos run`. The first is the scenario file. */

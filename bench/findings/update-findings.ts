@@ -92,6 +92,6 @@ function recordBuild(build: string, pending: readonly string[]): string {
   const exceptions =
     list && `,\nexcept on these pages, whose values come from earlier builds and partly from other seeds:\n${list}`;
   const [index, block] = [readPage('README'), /(?<=<!-- build -->\n)[^]*(?=<!-- end of build -->)/u];
-  assert(block.test(index), 'docs/findings/README.md has no build section');
+  assert(block.test(index), 'docs/case-studies/README.md has no build section');
   return index.replace(block, `\nThe tables come from ${build}${exceptions}.\n\n`);
 }

@@ -29,7 +29,7 @@ const SECTIONS = {
     'docs/upgrade.md',
     'CHANGELOG.md',
   ],
-  'Case studies': ['docs/findings/README.md', 'docs/findings/'],
+  'Case studies': ['docs/case-studies/README.md', 'docs/case-studies/'],
   Contributing: [
     'CONTRIBUTING.md',
     'docs/contributing/architecture.md',

@@ -18,7 +18,7 @@ function assertMeasures(report: TestReport, ranges: Record<string, readonly [num
   }
 }
 
-/** Checks the results in docs/findings that do not depend on the seed. */
+/** Checks the results in docs/case-studies that do not depend on the seed. */
 describe('routing between sites, compared with a stretched VLAN @extended', function () {
   this.timeout(600_000);
 

@@ -3,7 +3,7 @@ import { chaosRun, getMeasure, onlyReport } from './chaos-run.ts';
 
 const WARP = ['--kernel', 'embedded', '--clock', 'warp'];
 
-/** Checks the results of experiments 5 and 6 in docs/findings that do not depend on the seed. */
+/** Checks the results of experiments 5 and 6 in docs/case-studies that do not depend on the seed. */
 describe('a broadcast storm on real bridges and daemons', function () {
   this.timeout(600_000);
 

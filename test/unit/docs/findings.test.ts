@@ -5,7 +5,7 @@ import { getOrCreate } from '../../../src/base/collections/maps.ts';
 import type { Report } from '../../../src/results/report/report.ts';
 import { planBundledScenario } from '../experiment/plan/plan-bundled-scenario.ts';
 
-describe('docs/findings', () => {
+describe('docs/case-studies', () => {
   for (const name of listPages()) {
     it(`${name} is listed, follows the template, and generates every table from measures that exist @slow`, () => {
       const page = readPage(name);
