@@ -154,7 +154,7 @@ function isOnlyStricter({ lastGood }: Level, check: string, runs: RunEntries): b
 
 /**
  * Combines the significance tests with the effect of the batch on its level. "The rules of the gate" in
- * docs/contributing/architecture.md lists their precedence.
+ * docs/contributing/gate-rules.md lists their precedence.
  */
 function objectToMeasure(
   measure: ComparedMeasure,
