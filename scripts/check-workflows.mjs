@@ -19,7 +19,7 @@ if (isInstalled('shellcheck', 'Run ./setup --tests.'))
 
 if (existsSync(actionlint) || buildActionlint()) {
   run(actionlint, globSync('.github/workflows/*.yml', { cwd: root }));
-  for (const guide of ['docs/guides/ci.md', 'docs/guides/review.md']) checkExamples(guide);
+  for (const guide of ['ci', 'ci-variants', 'review']) checkExamples(`docs/guides/${guide}.md`);
   checkAction();
 }
 
@@ -34,7 +34,7 @@ function checkAction() {
   checkSteps('action.yml', runs.steps, { workflow_call: { inputs: Object.fromEntries(typedInputs) } });
 
   // With a local path in place of the placeholder, actionlint checks the action's metadata and the example's inputs.
-  const guide = 'docs/guides/ci.md';
+  const guide = 'docs/contributing/releasing.md';
   const example = /^```yaml\n(- uses:[^]*?)^```/mu.exec(readFileSync(join(root, guide), 'utf8'));
   if (example === null) fail(`Found no example of the action in ${guide}.`);
   else checkSteps(guide, load(example[1].replace(/OWNER\/REPOSITORY@\S+/u, './')), 'push');

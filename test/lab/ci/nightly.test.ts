@@ -7,9 +7,10 @@ import { useTempDirectory } from '../../scratch.ts';
 import { createSourceRepository, Machine, root, runGitHubSteps, runGitLabJob, version } from './simulated-ci.ts';
 
 const read = (file) => readFileSync(join(root, file), 'utf8');
-const [ownGitHub, ownGitLab, github, gitlab, usage, sharded] = [
-  ...read('docs/guides/ci.md').matchAll(/^```yaml\n([^]*?)^```/gmu),
-].map(([, block]) => load(block));
+const readYamlBlocks = (page) => [...read(page).matchAll(/^```yaml\n([^]*?)^```/gmu)].map(([, block]) => load(block));
+const [github] = readYamlBlocks('docs/guides/ci.md');
+const [gitlab, ownGitHub, ownGitLab, sharded] = readYamlBlocks('docs/guides/ci-variants.md');
+const [usage] = readYamlBlocks('docs/contributing/releasing.md');
 const action = load(read('action.yml'));
 const defaults = Object.fromEntries(Object.entries(action.inputs).map(([name, input]) => [name, input.default ?? '']));
 const runAction = (inputs, ...night) =>
@@ -68,7 +69,8 @@ const NIGHTS = [
 const JOBS = {
   'the GitHub workflow of docs/guides/ci.md': (source, ...night) =>
     runGitHubSteps(github.jobs.chaos.steps, ...night, { env: { ...github.env, ...source } }),
-  'the GitLab job of docs/guides/ci.md @extended': (source, ...night) => runGitLabJob(gitlab.chaos, ...night, source),
+  'the GitLab job of docs/guides/ci-variants.md @extended': (source, ...night) =>
+    runGitLabJob(gitlab.chaos, ...night, source),
   'action.yml @extended': (_source, ...night) =>
     runAction({ ...usage.at(-1).with, options: '--seeds 1..5\n--tolerance 20%\n' }, ...night),
 };
@@ -109,7 +111,7 @@ describe('a nightly job', function () {
     });
   }
 
-  it('keeps the baseline and only the newest runs on the self-hosted runners of docs/guides/ci.md', () => {
+  it('keeps the baseline and only the newest runs on the self-hosted runners of docs/guides/ci-variants.md', () => {
     const results = join(path(), 'results');
     mkdirSync(results);
     const adapt = (job) =>
@@ -136,7 +138,7 @@ describe('a nightly job', function () {
     }
   });
 
-  it('has a run report for a regression in the shard workflow of docs/guides/ci.md @extended', () => {
+  it('has a run report for a regression in the shard workflow of docs/guides/ci-variants.md @extended', () => {
     const cache = new Map();
     const env = { ...sharded.env, ...createSourceRepository(join(path(), 'source')) };
     const { shard: shardJob, merge } = sharded.jobs;

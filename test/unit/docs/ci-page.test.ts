@@ -4,7 +4,7 @@ import { parseArgv } from '../../../src/cli/parse-argv.ts';
 import { commands } from '../../../src/cli/commands.ts';
 import { root } from './examples.ts';
 
-const GUIDES = ['ci', 'gate', 'reports', 'debugging', 'review', 'hunt', 'many-machines', 'queue'];
+const GUIDES = ['ci', 'ci-variants', 'gate', 'reports', 'debugging', 'review', 'hunt', 'many-machines', 'queue'];
 const readGuide = (name) => readFileSync(`${root}docs/guides/${name}.md`, 'utf8');
 
 /** Loads the command that the first words name. Returns it with the remaining arguments. */
@@ -39,7 +39,7 @@ describe('the guides to CI and investigation', () => {
 
   it('install the current version', () => {
     const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
-    const pins = GUIDES.map(readGuide)
+    const pins = [...GUIDES.map(readGuide), readFileSync(`${root}docs/contributing/releasing.md`, 'utf8')]
       .join('')
       .matchAll(/(?:chaos-orchestrator@|REPOSITORY@v| version: )(\S+)/gu);
     assert.deepEqual([...new Set([...pins].map(([, pinned]) => pinned))], [version]);
