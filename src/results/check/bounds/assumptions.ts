@@ -1,6 +1,6 @@
 /**
  * Every leniency in reading signals. Without these assumptions, samples would prove nothing about the time between
- * them. The thresholds that classify a convergence are here too. docs/reference/evaluation.md lists all of them under
+ * them. The thresholds that classify a convergence are here too. docs/reference/assumptions.md lists all of them under
  * the same names. No other code may tolerate missing data.
  */
 import { maxOf, minOf } from '../../../base/collections/lists.ts';

@@ -1,4 +1,4 @@
-/** Has the examples of docs/reference/evaluation.md. */
+/** Has the examples of docs/reference/assumptions.md. */
 import assert from 'node:assert/strict';
 import { getSustainedNs } from '../../../../src/results/check/convergence/convergence-events.ts';
 import { isConvergenceCutShort } from '../../../../src/results/check/convergence/cut-short.ts';

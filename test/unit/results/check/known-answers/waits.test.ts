@@ -1,4 +1,4 @@
-/** One known answer for each rule under "Slow answers" in docs/reference/evaluation.md, and for each reader of a wait. */
+/** One known answer for each rule under "Slow answers" in docs/reference/assumptions.md, and for each reader of a wait. */
 import assert from 'node:assert/strict';
 import { computeFlowConvergence } from '../../../../../src/results/check/convergence/flow-convergence.ts';
 import { evaluateCheck } from '../../../../../src/results/check/evaluate-check.ts';

@@ -1,6 +1,6 @@
 /**
  * Random runs on a grid of ticks, and every true history that fits their samples. This file and `meanings.ts` follow
- * docs/reference/evaluation.md, and use none of the evaluator's rules.
+ * docs/reference/evaluation.md and assumptions.md, and use none of the evaluator's rules.
  */
 import assert from 'node:assert/strict';
 import { createCheckContext } from '../../../../../src/results/check/evaluate-run.ts';
