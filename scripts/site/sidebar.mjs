@@ -16,9 +16,10 @@ const SECTIONS = {
     'labs/README.md',
   ],
   Investigate: [...guides('reports', 'debugging'), 'docs/troubleshooting.md'],
-  Automate: guides('ci', 'gate', 'review', 'hunt', 'many-machines', 'queue', 'library'),
+  Automate: guides('ci', 'ci-variants', 'gate', 'review', 'hunt', 'many-machines', 'queue', 'library'),
   Concepts: [
     'docs/concepts/model.md',
+    'docs/concepts/trusting-a-pass.md',
     'docs/concepts/simulated-time.md',
     'docs/concepts/security.md',
     'docs/concepts/',
@@ -33,6 +34,7 @@ const SECTIONS = {
   Contributing: [
     'CONTRIBUTING.md',
     'docs/contributing/architecture.md',
+    'docs/contributing/design-decisions.md',
     'docs/contributing/testing.md',
     'docs/contributing/',
     'SECURITY.md',
