@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Takes the screenshots in docs/images from the sample reports.
-// Usage: npm run build && node scripts/site/samples.mjs DIR && node scripts/refresh-images.mjs DIR
+// Takes the screenshots in docs/images from the sample reports: all of them, or those that are named.
+// Usage: npm run build && node scripts/site/samples.mjs DIR && node scripts/refresh-images.mjs DIR [NAME...]
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
@@ -14,9 +14,11 @@ const PICTURES = [
   { name: 'review', file: 'audit/review.html', height: 758 },
 ];
 
-const [samples] = process.argv.slice(2);
-if (samples === undefined) {
-  console.error('Usage: node scripts/refresh-images.mjs DIR, where DIR is the output of scripts/site/samples.mjs');
+const [samples, ...names] = process.argv.slice(2);
+const known = PICTURES.map(({ name }) => name);
+if (samples === undefined || names.some((name) => !known.includes(name))) {
+  console.error(`Usage: node scripts/refresh-images.mjs DIR [${known.join('|')}]...`);
+  console.error('DIR is the output of scripts/site/samples.mjs.');
   process.exit(64);
 }
 const browser = await chromium.launch({
@@ -25,6 +27,7 @@ const browser = await chromium.launch({
 });
 try {
   for (const { name, file, width = 1280, height } of PICTURES) {
+    if (names.length > 0 && !names.includes(name)) continue;
     const page = await browser.newPage({ viewport: { width, height }, reducedMotion: 'reduce' });
     await page.goto(pathToFileURL(join(samples, file)).href);
     // The timeline of a report is drawn after the first layout.

@@ -25,7 +25,7 @@ export function createConfig({ base, outDir, sidebar, version }) {
     base,
     outDir,
     title: 'chaos',
-    description: 'Test how your network behaves when a link is flaky but not down.',
+    description: 'Find the worst case of a network failure, before your users do.',
     head: [['link', { rel: 'icon', href: 'data:,' }]],
     srcExclude: ['public/**'],
     // dead-links.mjs checks anchors and static files too.

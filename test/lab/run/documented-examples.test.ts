@@ -61,6 +61,10 @@ describe('examples in the documentation', () => {
     const stdout = followPage('docs/tutorial.md', 3);
     const outage = Number(/FAIL +The ping was down for ([\d.]+) s/u.exec(stdout)?.[1]);
     assert.ok(outage >= 6 && outage < 9.5, `the hold timer should cause the outage: ${outage} s`);
+
+    // The README quotes the last run. Its numbers depend on the versions in the images.
+    const { code } = codeBlocks('README.md').find(({ language }) => language === 'console');
+    assertOutputMatches(stdout, code.replace(/^\$ .*/u, '').replaceAll(/\d+/gu, '…'));
   });
 
   it('gives the finding that the hunt guide shows @extended', () => {
