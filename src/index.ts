@@ -26,5 +26,4 @@ export type { RunResult } from './results/check/result.ts';
 export { renderReports, type RenderedReports, type RunText } from './results/report/render-reports.ts';
 export { reportJsonSchema } from './results/report/report.schema.ts';
 export type { Report, ReportCheck, ReportMeasure } from './results/report/report.ts';
-export { faultKinds, observerKinds, probeKinds } from './api/kinds.ts';
-export { images } from './api/images.ts';
+export { faultKinds, images, observerKinds, probeKinds } from './api/built-ins.ts';

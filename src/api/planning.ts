@@ -6,12 +6,8 @@ import { scenarioJsonSchema as buildScenarioJsonSchema } from '../experiment/pla
 import type { Scenario } from '../input/scenario/read-scenario.ts';
 import { createBoundFileReader } from '../orchestration/runner/bound/bound-files.ts';
 import { listNodeServices } from '../orchestration/runner/check-faults.ts';
-import { fromPublicKinds, type PublicKinds } from './kinds.ts';
 
-export interface PlanOptions extends Omit<MakePlanOptions, 'kinds' | 'listServices' | 'readBoundFiles'> {
-  /** Defaults to all plug-ins. */
-  readonly kinds?: PublicKinds;
-}
+export type PlanOptions = Omit<MakePlanOptions, 'kinds' | 'listServices' | 'readBoundFiles'>;
 
 /**
  * Resolves a scenario against a lab. Read the lab with `labEnvironment(scenario, set)` first.
@@ -20,18 +16,17 @@ export interface PlanOptions extends Omit<MakePlanOptions, 'kinds' | 'listServic
 export function makePlan(scenario: Scenario, topology: Topology, options: PlanOptions = { seed: 1 }): Plan {
   return makeInternalPlan(scenario, topology, {
     ...options,
-    kinds: fromPublicKinds(options.kinds),
     listServices: listNodeServices,
     readBoundFiles: createBoundFileReader,
   });
 }
 
 /** Describes a plan as `chaos plan` does: the steps, their times and their durations. */
-export function describePlan(plan: Plan, kinds?: PublicKinds): string {
-  return describeInternalPlan(plan, fromPublicKinds(kinds));
+export function describePlan(plan: Plan): string {
+  return describeInternalPlan(plan);
 }
 
 /** Builds the JSON Schema (draft 2020-12) of a scenario file, for completion and validation in editors. */
-export function scenarioJsonSchema(kinds?: PublicKinds): Record<string, unknown> {
-  return buildScenarioJsonSchema(fromPublicKinds(kinds));
+export function scenarioJsonSchema(): Record<string, unknown> {
+  return buildScenarioJsonSchema();
 }

@@ -37,8 +37,6 @@ export interface PositionalSpec {
   readonly variadic?: boolean;
   readonly choices?: readonly string[];
   readonly default?: string;
-  /** Maps the former names of choices to their current names. They are accepted, but not documented. */
-  readonly aliases?: ReadonlyMap<string, string>;
   /** Returns the values that shells offer for completion. Unlike `choices`, they do not restrict the argument. */
   readonly suggestions?: () => readonly string[];
   /** If true, shells complete the argument as a file name. */

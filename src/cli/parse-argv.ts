@@ -84,8 +84,7 @@ function readPositionals(command: CommandSyntax, words: readonly string[]): Reco
   const values: Record<string, unknown> = {};
   let index = 0;
   for (const spec of command.positionals) {
-    const given = spec.variadic === true ? words.slice(index) : words.slice(index, index + 1);
-    const consumed = given.map((word) => spec.aliases?.get(word) ?? word);
+    const consumed = spec.variadic === true ? words.slice(index) : words.slice(index, index + 1);
     index += consumed.length;
     if (consumed.includes('')) throw new ChaosError('usage', `the argument ${spec.name.toUpperCase()} is empty`);
     if (consumed.length === 0 && spec.required) {

@@ -50,10 +50,9 @@ describe('hints for new users', () => {
     assert.doesNotMatch((await run('validate two-nodes.yml --seeds 1..5')).stderr, /--seeds/);
   });
 
-  it('lists the images under both names', async () => {
+  it('lists the images', async () => {
     const { stdout } = await run('list images');
     assert.match(stdout, /^frr /m);
-    assert.equal((await run('list services')).stdout, stdout);
   });
 
   it('points from chaos attach to lab.attach', async () => {

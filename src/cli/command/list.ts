@@ -12,13 +12,7 @@ export const command = defineCommand({
   name: 'list',
   about: 'list the available faults, observers, probes and other building blocks',
   positionals: [
-    {
-      name: 'what',
-      about: 'the category',
-      required: true,
-      choices: CATEGORIES,
-      aliases: new Map([['services', 'images']]),
-    },
+    { name: 'what', about: 'the category', required: true, choices: CATEGORIES },
     { name: 'file', about: 'the scenario (only for signals)', required: false, file: true },
   ],
   options: {
