@@ -27,6 +27,7 @@ const FORMATS_BY_RELEASE = {
   '837b6b6c': ALL_FORMATS,
   c5eb067f: ALL_FORMATS,
   a4286e31: ALL_FORMATS,
+  '99a9767c': ALL_FORMATS,
 };
 
 /**
