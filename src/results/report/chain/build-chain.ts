@@ -17,7 +17,6 @@ import { formatNs } from '../../../base/text/format.ts';
 import type { ChainEvent, SignalOrigin } from '../../../plugins/observe/chain.ts';
 import { buildDerivedChain } from '../../../plugins/observe/derived-signals.ts';
 import { toMs } from '../format-values.ts';
-import { tolerateOldParams } from '../html/network/tolerate-old-params.ts';
 import { listWatches } from '../plan-watches.ts';
 import type { ReportChain, ReportChainEvent } from '../report.ts';
 import { findPreviousSampleNs } from '../sections/sample-times.ts';
@@ -155,7 +154,7 @@ function findFirstOrigin(
   const kinds = new Map(listWatches(plan).map(({ id, watchKind }) => [id, watchKind]));
   const origins = blamedSignals.flatMap(({ name }) => {
     const by = getSignalOwner(name);
-    const origin = tolerateOldParams(() => kinds.get(by)?.findOrigin?.(by, name.slice(by.length + 1), events));
+    const origin = kinds.get(by)?.findOrigin?.(by, name.slice(by.length + 1), events);
     return origin === undefined ? [] : [{ ...origin, by }];
   });
   return origins.sort((a, b) => a.fromNs - b.fromNs)[0];
@@ -197,10 +196,7 @@ function collectObservedEvents(
     const extendedSpan = { ...span, toNs: span.toNs + getReportingDelayNs(id) };
     const log = createChainLog(id, extendedSpan, source);
     const derived = observers.find((observer) => observer.id === id)?.derived ?? [];
-    const events = [
-      ...(tolerateOldParams(() => watchKind?.buildChain?.(log, params)) ?? []),
-      ...buildDerivedChain(log, derived),
-    ];
+    const events = [...(watchKind?.buildChain?.(log, params) ?? []), ...buildDerivedChain(log, derived)];
     return events.map((event): TypedChainEvent => ({ ...event, type: 'seen', by: id }));
   });
   const labWideEvents = collectLabEvents(span, source).map((event): TypedChainEvent => ({ ...event, type: 'seen' }));

@@ -5,7 +5,6 @@ import { toYesNoLabel } from '../../../plugins/observe/signal-label.ts';
 import { getSignalName } from '../../../plugins/observe/signal-preference.ts';
 import { getSignalOwner } from '../../check/log/signal-history.ts';
 import { listWatches } from '../plan-watches.ts';
-import { tolerateOldParams } from './network/tolerate-old-params.ts';
 import type { BooleanWords } from './page-data.ts';
 
 export interface RowLabel {
@@ -24,7 +23,7 @@ export function createRowLabeler(plan: Pick<Plan, 'observers' | 'probes'>): (pat
     listWatches(plan).map(({ id, params, watchKind }) => {
       const sender = probes.has(id) && isMap(params) ? params['from'] : undefined;
       const title = `${watchKind?.title ?? id}${typeof sender === 'string' ? ` from ${sender}` : ''}`;
-      const labels = { ...watchKind?.labels, ...tolerateOldParams(() => watchKind?.getLabels?.(params)) };
+      const labels = { ...watchKind?.labels, ...watchKind?.getLabels?.(params) };
       return [id, { title, labels }];
     }),
   );

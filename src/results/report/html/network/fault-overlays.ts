@@ -11,7 +11,6 @@ import type { OverlayState, OverlayStateTable, PageOverlayTarget, PageOverlay, P
 import { formatVerificationValue } from '../../../check/explain/format-verification.ts';
 import type { FaultKind } from '../../../../plugins/fault/fault.ts';
 import type { ExpectedEffect } from '../../../../model/desired-state/desired-effect.ts';
-import { tolerateOldParams } from './tolerate-old-params.ts';
 
 /** A longer description appears only in the tooltip, and the diagram shows the fault kind instead. */
 const MAX_LABEL_LENGTH = 24;
@@ -21,12 +20,12 @@ const MAX_LABEL_LENGTH = 24;
  * @param description the fault's description from the plan
  */
 function toFaultLabel(kind: FaultKind<unknown>, params: unknown, description: string): OverlayState {
-  const effects = tolerateOldParams(() => kind.getExpectedEffects?.(params)) ?? [];
+  const effects = kind.getExpectedEffects?.(params) ?? [];
   const isTotalOutage =
     effects.some(({ quantity }) => quantity === 'cut' || quantity === 'carrier') ||
     (kind.scope === 'node' && kind.disconnects !== undefined);
   const style = isTotalOutage ? 'bad' : 'wait';
-  if (kind.scope === 'wire' && tolerateOldParams(() => kind.hasTrafficFilter?.(params)) !== true) {
+  if (kind.scope === 'wire' && kind.hasTrafficFilter?.(params) !== true) {
     const labels = effects.flatMap((effect) => formatEffect(effect, isTotalOutage));
     if (labels.length > 0) return { label: labels.join(', '), style };
   }

@@ -8,7 +8,6 @@ import type { Plan } from '../../../../experiment/plan/plan.ts';
 import { listWatches } from '../../plan-watches.ts';
 import { limitSteps, getLaneSteps } from '../lanes.ts';
 import type { PageLane } from '../page-data.ts';
-import { tolerateOldParams } from './tolerate-old-params.ts';
 import type { OverlayStateTable, PageOverlay } from './network-data.ts';
 
 /** The maximum number of value changes for a signal that appears only in the diagram and has no row in the timeline. */
@@ -73,10 +72,7 @@ export function collectOverlayDefinitions(plan: Plan): readonly DiagramSignal[] 
   const { topology } = plan;
   const nodes = new Set(topology.nodes.map(({ name }) => name));
   return listWatches(plan)
-    .flatMap(
-      ({ id, params, watchKind }) =>
-        tolerateOldParams(() => watchKind?.getDiagramSignals?.(id, params, topology)) ?? [],
-    )
+    .flatMap(({ id, params, watchKind }) => watchKind?.getDiagramSignals?.(id, params, topology) ?? [])
     .concat(plan.observers.flatMap(({ derived = [] }) => derived.flatMap(getDerivedDiagramSignals)))
     .filter(({ at }) => at.type === 'link' || nodes.has('from' in at ? at.from : at.node));
 }
