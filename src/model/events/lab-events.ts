@@ -95,7 +95,7 @@ export const labEventSchema = z.discriminatedUnion('type', [
     otherLab: z.literal(true).exactOptional(),
     /** True if a daemon has skipped a line of its configuration, as it would in any environment. */
     isRejected: z.literal(true).exactOptional(),
-    /** For a command that configures a node: whether its failure is only a note. Older logs lack it. */
+    /** For a command that configures a node: whether its failure is only a note. */
     harmless: z.boolean().exactOptional(),
     /** For a failed `exec` line: its position among the node's lines. */
     execLine: z.number().exactOptional(),

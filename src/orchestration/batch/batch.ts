@@ -1,4 +1,3 @@
-import { getClaims } from '../../results/report/report-claims.ts';
 import { EventEmitter, once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
@@ -228,9 +227,7 @@ export class Batch {
         createProgress: (run, nowMs) => createProgress?.(request, run, nowMs) ?? Promise.resolve(silentProgress),
       });
       const { verdict, host } = executed.report;
-      const isHostAtFault = getClaims(executed.report).some(
-        ({ id, outcome }) => id === 'host' && outcome === 'invalid',
-      );
+      const isHostAtFault = executed.report.claims.some(({ id, outcome }) => id === 'host' && outcome === 'invalid');
       const isInvalid = isHostAtFault && verdict.outcome === 'inconclusive';
       const shouldRetry = isInvalid && retry <= retries && caller.interrupts.receivedSignal === undefined;
       const isStoredHere = executor.ownsDirectories !== true;

@@ -11,6 +11,7 @@ import { reportSchema } from '../../results/report/report.schema.ts';
 import type { ClientContext } from '../runner/caller.ts';
 import type { RunRequest } from '../runner/run.ts';
 import { serializedErrorSchema } from '../runner/serialized-error.ts';
+import type { Report } from '../../results/report/report.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -95,7 +96,8 @@ export const jobResultSchema = z.strictObject({
   outcome: z.discriminatedUnion('type', [
     z.strictObject({
       type: z.literal('finished'),
-      report: reportSchema,
+      // Only a worker with the same build takes a job, so its report has all current fields.
+      report: reportSchema.required({ claims: true }) as z.ZodType<Report>,
       /** True if the engine had an internal error. */
       isBug: z.boolean(),
       /** Why the run directory was not sent, although the job asked for it. */

@@ -10,7 +10,6 @@ import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { removeTree } from '../../base/linux/fs/remove-tree.ts';
 import { shortChecksum } from '../../base/linux/hash/short-checksum.ts';
-import { getClaims } from '../../results/report/report-claims.ts';
 import type { Caller } from '../runner/caller.ts';
 import { evaluateRunDirectory, writeReports } from '../runner/evaluate-run-directory.ts';
 import { Interrupts } from '../runner/interrupts.ts';
@@ -268,7 +267,7 @@ export class TrialBatch implements AsyncDisposable {
     const identify = (): string => this.#identify(request)!;
     const value = order.read({ ...result, directory, request: request.run, files: request.files, identify, keep });
     if (keptAs === undefined) removeRun(directory);
-    return { value, isReusable: keptAs === undefined && isUsable(getClaims(report), 'repeat') };
+    return { value, isReusable: keptAs === undefined && isUsable(report.claims, 'repeat') };
   }
 
   /** Returns undefined until a run has shown which images and which kernel such a request gets. */

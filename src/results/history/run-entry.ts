@@ -2,8 +2,6 @@ import { omitUndefined } from '../../base/collections/omit-undefined.ts';
 import { getReplayName, type RunFile, type RunSources } from '../../experiment/run-file/run-file.ts';
 import { isUsable } from '../check/is-usable.ts';
 import { getParamsChecksum, getRunVariant } from '../report/build-report.ts';
-import { getMeasureStatus } from '../report/measure-status.ts';
-import { getClaims } from '../report/report-claims.ts';
 import type { Report, ReportCheck, ReportDefinition, ReportMeasure } from '../report/report.ts';
 import type { BetterDirection } from '../../input/scenario/schema/schema-check.ts';
 import type { MeasureDetails, SharedRunFields, StoredRunLine } from './history.schema.ts';
@@ -78,10 +76,9 @@ export function hasSameLabExceptSecrets(a: RunEntry, b: RunEntry): boolean {
   return (isSame && a.madeOf['images'] === b.madeOf['images']) || hasSameLab(a, b);
 }
 
-/** Creates an entry from a report of this version or an older one. */
 export function toRunEntry(report: Report, directory: string, reportFileName: string | null): RunEntry {
   const { run, verdict } = report;
-  const isMeasured = isUsable(getClaims(report), 'pass');
+  const isMeasured = isUsable(report.claims, 'pass');
   return {
     ...toCommonFields(run, directory),
     report: reportFileName,
@@ -103,7 +100,7 @@ export function toRunEntry(report: Report, directory: string, reportFileName: st
     checks: report.checks.map(({ name, outcome, formerly }) => ({ name, outcome, ...omitUndefined({ formerly }) })),
     measures: report.measures.map((measure) => {
       const { name, unit, value, better = null, answered, bounds, hasSlowAnswers, resolution, limits } = measure;
-      const status = isMeasured ? getMeasureStatus(measure) : 'unknown';
+      const status = isMeasured ? measure.status : 'unknown';
       return {
         name,
         unit,

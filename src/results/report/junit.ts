@@ -6,7 +6,6 @@ import type { BatchCheck } from './batch/batch-checks.ts';
 import { escapeMarkup } from './escape-text.ts';
 import type { Report, ReportCheck } from './report.ts';
 import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
-import { getClaims } from './report-claims.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
 
@@ -265,7 +264,7 @@ function isProjectPath(file: string): boolean {
 function toRunCase(report: Report, seconds: number, context: JunitCaseContext): JunitCase {
   const { outcome, reason, details } = report.verdict;
   const checkIds = new Set(report.checks.map(({ name }) => getClaimId('check', name)));
-  const problems = getClaims(report).filter((claim) => claim.outcome !== 'pass' && !checkIds.has(claim.id));
+  const problems = report.claims.filter((claim) => claim.outcome !== 'pass' && !checkIds.has(claim.id));
   const [first] = problems;
   if (first === undefined) {
     const output = renderSystemOut([reason, ...context.locationLines]);
@@ -279,7 +278,7 @@ function toRunCase(report: Report, seconds: number, context: JunitCaseContext): 
     ...report.clean.left,
     ...context.locationLines,
   ];
-  const isCause = report.claims === undefined || problems.some(({ isDecisive }) => isDecisive === true);
+  const isCause = problems.some(({ isDecisive }) => isDecisive === true);
   const type = outcome === 'not-clean' ? outcome : 'inconclusive';
   const message = isCause ? reason : (first.reason ?? reason);
   const body = renderResultElement('error', type, message, detailLines.join('\n')) + context.attachment;
@@ -288,7 +287,7 @@ function toRunCase(report: Report, seconds: number, context: JunitCaseContext): 
 
 /** In an invalid run, a check proves nothing, whether it passed or failed. */
 function toCheckCases(report: Report, context: JunitCaseContext): readonly JunitCase[] {
-  const claims = getClaims(report);
+  const { claims } = report;
   const undecided = new Set(claims.filter(({ outcome }) => outcome === 'inconclusive').map(({ id }) => id));
   return report.checks.map((check) => {
     const isVoid = check.outcome !== 'inconclusive' && undecided.has(getClaimId('check', check.name));

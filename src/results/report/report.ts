@@ -2,11 +2,18 @@
 // are in ms since the lab became ready.
 import type { z } from 'zod';
 import type { reportSchema } from './report.schema.ts';
+import type { MeasureStatus } from '../check/result.ts';
 
 type Item<List extends readonly unknown[] | undefined> = NonNullable<List>[number];
 
-/** Read its `claims` with `getClaims`, because a stored report may have none. */
-export type Report = z.output<typeof reportSchema>;
+/** A report of any release. `upgradeReport` converts it to a `Report`. */
+export type StoredReport = z.output<typeof reportSchema>;
+
+export interface Report extends StoredReport {
+  claims: NonNullable<StoredReport['claims']>;
+  measures: (Item<StoredReport['measures']> & { status: MeasureStatus })[];
+}
+
 export type ReportRun = Report['run'];
 export type ReportCheck = Item<Report['checks']>;
 export type ReportSpan = Item<ReportCheck['violations']>;

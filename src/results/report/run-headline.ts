@@ -2,7 +2,6 @@ import { formatCount, formatList } from '../../base/text/format.ts';
 import { appendPassNotes } from '../check/pass-notes.ts';
 import { formatExpectedFailures } from '../check/verdict.ts';
 import { getLedgerSentences } from './format-ledger.ts';
-import { getClaims } from './report-claims.ts';
 import type { Report } from './report.ts';
 
 const MAX_NAMED_CHECKS = 3;
@@ -83,7 +82,7 @@ export function listResultSentences(report: Report): readonly string[] {
   if (outcome === 'fail') {
     // The reason and the answer often time one outage from different starts. The failed checks follow with their values,
     // but only the reason mentions a problem of the lab.
-    const hasLabProblem = getClaims(report).some((claim) => claim.about === 'lab' && claim.outcome !== 'pass');
+    const hasLabProblem = report.claims.some((claim) => claim.about === 'lab' && claim.outcome !== 'pass');
     const showsReason = hasLabProblem || (answer === '' && judgement.length <= MAX_HEADLINE_CHARS);
     return [showsReason ? judgement : summarizeFailedChecks(report), ...findings];
   }

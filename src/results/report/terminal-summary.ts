@@ -1,6 +1,5 @@
 import { joinFirst, unique } from '../../base/collections/lists.ts';
 import { isUsable } from '../check/is-usable.ts';
-import { getClaims } from './report-claims.ts';
 import { formatCount, toSentence } from '../../base/text/format.ts';
 import {
   formatShellCommand,
@@ -101,7 +100,7 @@ function formatPassedCheckLines(report: Report): string[] {
     const isInHeadline = passesWithExpectedFailure(report) || formatRunHeadline(report) === text;
     return isInHeadline || passed === 0 ? [] : [toSentence(text)];
   }
-  if (passed === 0 || verdict.checks === 'pass' || !isUsable(getClaims(report), 'failure')) return [];
+  if (passed === 0 || verdict.checks === 'pass' || !isUsable(report.claims, 'failure')) return [];
   return [`${formatCount(passed, passed < checks.length ? 'other check' : 'check')} passed.`];
 }
 

@@ -16,7 +16,6 @@ import { listAssertionObservers } from '../../experiment/plan/assertion-observer
 import { BUILT_IN_CHECKS } from '../../experiment/plan/checks/built-in-checks.ts';
 import { isRunEnd } from '../../experiment/plan/time/earlier-moments.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';
-import { getClaims } from '../../results/report/report-claims.ts';
 import type { Report, ReportCheck, ReportSpan } from '../../results/report/report.ts';
 import { NS_PER_MS } from '../../input/scenario/units.ts';
 import { identifyCrash } from './identify-crash.ts';
@@ -38,7 +37,7 @@ export function summarizeRun(records: RunRecords, schedule: Schedule, plan: Plan
     checks.filter(({ outcome }) => outcome === 'fail'),
     ({ name }) => withoutStepSuffix(name),
   );
-  const claims = getClaims(report);
+  const { claims } = report;
   const decisive = claims.find(({ isDecisive }) => isDecisive === true);
   const histories = buildSignalHistories(events, new Set(plan.observers.map(({ id }) => id)));
   const failedSteps = claims.filter(isFailedStep).flatMap(({ name }) => name ?? []);

@@ -3,7 +3,6 @@
 import { summarizeError } from '../../../base/errors/format-error.ts';
 import { getClaimId } from '../../../results/check/claims.ts';
 import type { ClaimResult, Outcome } from '../../../results/check/result.ts';
-import { getClaims } from '../../../results/report/report-claims.ts';
 import type { Report } from '../../../results/report/report.ts';
 import { serializeError } from '../../runner/serialized-error.ts';
 import type { FinishedResult } from '../events.ts';
@@ -56,7 +55,7 @@ export function distrustReport(report: Report, { cause, reason }: Distrust): Rep
   const explanation = hasPassed && { reason: judgement, judgement, answer: undefined };
   return {
     ...report,
-    claims: [...getClaims(report), claim],
+    claims: [...report.claims, claim],
     verdict: { ...report.verdict, ...explanation, outcome: distrustOutcome(report.verdict.outcome) },
     notes: [...report.notes, reason],
   };
@@ -68,6 +67,6 @@ export function distrustResult(result: FinishedResult, mismatch?: string): Finis
   if (distrust === undefined) return result;
   const report = distrustReport(result.report, distrust);
   const { outcome, judgement: reason } = report.verdict;
-  const evaluation = result.evaluation && { ...result.evaluation, outcome, reason, claims: getClaims(report) };
+  const evaluation = result.evaluation && { ...result.evaluation, outcome, reason, claims: report.claims };
   return { ...result, report, evaluation };
 }

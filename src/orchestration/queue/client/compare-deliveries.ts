@@ -1,5 +1,4 @@
 import { isUsable } from '../../../results/check/is-usable.ts';
-import { getClaims } from '../../../results/report/report-claims.ts';
 import type { Report } from '../../../results/report/report.ts';
 
 /** The facts about a worker's result that are needed to compare it with another worker's result for the same run. */
@@ -14,7 +13,7 @@ export interface RunFingerprint {
 /** Returns undefined for a run that is not expected to repeat exactly. */
 export function toFingerprint(worker: string, report: Report): RunFingerprint | undefined {
   const { run, digest, verdict } = report;
-  if (run.clock !== 'warp' || !isUsable(getClaims(report), 'repeat')) return undefined;
+  if (run.clock !== 'warp' || !isUsable(report.claims, 'repeat')) return undefined;
   return { worker, digest, outcome: verdict.outcome, kernel: run.build['kernel'], images: run.build['root'] };
 }
 

@@ -20,9 +20,9 @@ import { GATE_PAGE_PATTERN } from '../../../results/report/batch/batch-files.ts'
 import { getParamsChecksum } from '../../../results/report/build-report.ts';
 import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { listDefinitions } from '../../../results/report/sections/definitions.ts';
-import { describeMissingPart } from '../../../results/report/report-claims.ts';
+import { upgradeReport } from '../../../results/report/upgrade-report.ts';
 import { REPORT_SCHEMA } from '../../../results/report/report.schema.ts';
-import type { Report } from '../../../results/report/report.ts';
+import type { StoredReport } from '../../../results/report/report.ts';
 import { holdsRun, RUN_SUMMARY_FILE } from '../bound/bound-entries.ts';
 import { readHistoryLines, runIdentity, type HistoryLines, type HistoryRunLine } from './history-file.ts';
 import { GENERATED_RESULTS_MARKERS, GENERATED_RESULTS_PAGES } from '../directory/output-names.ts';
@@ -270,7 +270,7 @@ function readUnevaluatedRun(
 }
 
 function readReport(path: string, relativePath: string): RunEntry {
-  const report = JSON.parse(readTextFile(path, { maxBytes: MAX_REPORT_BYTES })) as Report;
+  const report = JSON.parse(readTextFile(path, { maxBytes: MAX_REPORT_BYTES })) as StoredReport;
   const schema: unknown = report.schema;
   if (schema === undefined) throw new Error("it has no 'schema' field, so it is damaged or was not written by chaos");
   if (schema !== REPORT_SCHEMA) {
@@ -279,7 +279,15 @@ function readReport(path: string, relativePath: string): RunEntry {
   const problem = describeMissingPart(report) ?? describeInvalidField(report);
   if (problem !== undefined) throw new Error(problem);
   const page = basename(findReportPath(dirname(path)));
-  return toRunEntry(completeOldReport(report, dirname(path)), relativePath, page);
+  return toRunEntry(upgradeReport(completeOldReport(report, dirname(path))), relativePath, page);
+}
+
+const REQUIRED_PARTS = ['run', 'verdict', 'dose', 'host', 'clean', 'checks', 'measures'] as const;
+
+/** Returns a message if a report lacks a part that every version of chaos has written. */
+function describeMissingPart(report: Partial<StoredReport>): string | undefined {
+  const part = REQUIRED_PARTS.find((name) => !report[name]);
+  return part && `the report is incomplete: it has no '${part}'`;
 }
 
 function describeInvalidField(report: unknown): string | undefined {
@@ -292,7 +300,7 @@ function describeInvalidField(report: unknown): string | undefined {
  * Adds the fields that a report from an older version lacks, from its plan: the checksum of the parameters, the
  * definitions, and each measure's direction (whether lower or higher is better).
  */
-function completeOldReport(report: Report, directory: string): Report {
+function completeOldReport(report: StoredReport, directory: string): StoredReport {
   const hasDefinitions = hasSettings(report) && report.measures.every(({ status }) => status !== undefined);
   if (hasDefinitions && report.run.paramsChecksum !== undefined) return report;
   // Only the owner of a run can read run.json. For other users, the fields stay unknown.

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { ChaosError, type Problem } from '../../../base/errors/chaos-error.ts';
 import { runEventBodySchema, type RunEvent } from '../../../model/events/events.ts';
 import { hostEventBodySchema, type HostEvent } from '../../../model/events/host-events.ts';
+import { upgradeEvent } from './upgrade-event.ts';
 
 export interface ParsedLog<T> {
   readonly records: readonly T[];
@@ -24,7 +25,7 @@ export function readHostEvents(text: string): ParsedLog<HostEvent> {
 
 /** Creates a streaming reader, for logs that exceed the maximum string length. */
 export function createEventReader(path = 'events.ndjson'): LogReader<RunEvent> {
-  return new LogReader<RunEvent>(path, 't', runEventBodySchema);
+  return new LogReader<RunEvent>(path, 't', runEventBodySchema, upgradeEvent);
 }
 
 function readAll<T>(reader: LogReader<T>, text: string): ParsedLog<T> {
@@ -37,6 +38,7 @@ export class LogReader<T> {
   readonly #file: string;
   readonly #timeKey: string;
   #schema: z.ZodType;
+  readonly #upgrade: (record: T) => readonly T[];
   readonly #records: T[] = [];
   /** Interning saves memory, because millions of events repeat a few hundred strings. */
   readonly #internedStrings = new Map<string, string>();
@@ -44,10 +46,11 @@ export class LogReader<T> {
   /** The text after the last newline. */
   #partialLine = '';
 
-  constructor(file: string, timeKey: string, schema: z.ZodType) {
+  constructor(file: string, timeKey: string, schema: z.ZodType, upgrade = (record: T): readonly T[] => [record]) {
     this.#file = file;
     this.#timeKey = timeKey;
     this.#schema = schema;
+    this.#upgrade = upgrade;
   }
 
   add(chunk: string): void {
@@ -83,7 +86,7 @@ export class LogReader<T> {
   #parseLine(raw: string): boolean {
     const record = parseRecord(raw, this.#timeKey);
     if (record === undefined) return false;
-    if (this.#records.length === COMPILE_AFTER_RECORDS) this.#schema = z.compile(this.#schema);
+    if (this.#lineNumber === COMPILE_AFTER_RECORDS) this.#schema = z.compile(this.#schema);
     const issue = z.validate(this.#schema, record) ? undefined : this.#schema.safeParse(record).error?.issues[0];
     // Another release may log types that this one does not know.
     if (issue !== undefined && issue.path[0] !== 'type') {
@@ -93,7 +96,7 @@ export class LogReader<T> {
       const value = record[key];
       if (typeof value === 'string' && value.length > MAX_V8_INTERNED_LENGTH) record[key] = this.#intern(value);
     }
-    this.#records.push(record as T);
+    this.#records.push(...this.#upgrade(record as T));
     return true;
   }
 

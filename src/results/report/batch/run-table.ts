@@ -12,9 +12,8 @@ import {
   type BoundSide,
   type ValueRange,
 } from '../bounded-value.ts';
-import { getClaims } from '../report-claims.ts';
 import { buildCurves, type CurveRun, type Curves } from '../curves/build-curves.ts';
-import { getExactUnit, getExactValue, getMeasureStatus } from '../measure-status.ts';
+import { getExactUnit, getExactValue } from '../measure-status.ts';
 import { keepWorstCurves, type WorstRunCurve } from '../format-worst-case.ts';
 import type { Report, ReportMeasure } from '../report.ts';
 import { OutlineBuilder, type ExperimentOutline } from './experiment-outline.ts';
@@ -137,11 +136,11 @@ function toCurveRun(report: Report, link: string | null): CurveRun {
     result: { outcome: report.verdict.outcome, report: link },
     measures: measures.map((measure) => {
       const { name, unit, value } = measure;
-      const status = getMeasureStatus(measure);
+      const { status } = measure;
       const [bound, range] = [getBound({ ...measure, status }), getRange({ ...measure, status })];
       return { name, unit: getExactUnit({ unit, status }), value, status, bound, range };
     }),
-    ...(!isUsable(getClaims(report), 'pass') && { problem: 'invalid-run' }),
+    ...(!isUsable(report.claims, 'pass') && { problem: 'invalid-run' }),
   };
 }
 

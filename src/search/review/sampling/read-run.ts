@@ -1,6 +1,5 @@
 import { formatFailureSentence } from '../../../results/check/explain/failure-sentence.ts';
 import { explainUnusable, isUsable } from '../../../results/check/is-usable.ts';
-import { getClaims } from '../../../results/report/report-claims.ts';
 import type { Report } from '../../../results/report/report.ts';
 import { createEvent, toReadings, type ValueReading, type SampleContent } from './sample.ts';
 
@@ -15,7 +14,7 @@ export function createUnreadySample(reason: string): SampleContent {
 export function readUnusableRun(report: Report): SampleContent | undefined {
   const { run, verdict } = report;
   if (run.endReason === 'never-ready' || run.endReason === 'lab-failed') return createUnreadySample(verdict.judgement);
-  const claims = getClaims(report);
+  const { claims } = report;
   const problem = explainUnusable(claims, 'pass');
   if (problem === undefined) return undefined;
   const failures = isUsable(claims, 'failure') ? readChecks(report).filter(({ value }) => value === 1) : [];

@@ -1,5 +1,5 @@
 import { maxOf, sumBy } from '../../../base/collections/lists.ts';
-import { getExactUnit, getExactValue, getMeasureStatus } from '../../../results/report/measure-status.ts';
+import { getExactUnit, getExactValue } from '../../../results/report/measure-status.ts';
 import type { Report, ReportCheck, ReportMeasure } from '../../../results/report/report.ts';
 import type { AllowedFailure } from '../../../model/topology/allowed-failure.ts';
 import type { ScenarioDraft, YamlSection } from '../review-runner.ts';
@@ -44,7 +44,7 @@ function readViolation({ name, outcome, violations, budget }: ReportCheck): read
 function readMeasure(measure: ReportMeasure): ValueReading {
   const { name, value, unit, better, resolution, notes } = measure;
   const subject = `the measure ${name}`;
-  const status = getMeasureStatus(measure);
+  const { status } = measure;
   // A result such as 'not converged' is compared like a text.
   const text =
     status === 'not-converged' || status === 'no-reroute' ? status.replace('-', ' ') : getExactValue({ value, status });

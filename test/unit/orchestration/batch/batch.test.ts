@@ -11,6 +11,7 @@ import { Interrupts } from '../../../../src/orchestration/runner/interrupts.ts';
 import { readHistory } from '../../../../src/orchestration/runner/history/read-history.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
 import { useTempDirectory } from '../../../scratch.ts';
+import { upgradeReport } from '../../../../src/results/report/upgrade-report.ts';
 
 const stored = flakyWanRun(1);
 const { report } = renderReports(stored);
@@ -25,13 +26,13 @@ const requests = (count: number, keep = 'all') => Array.from({ length: count }, 
 
 function reportOf(seed: number, outcome = 'pass', host = 'valid') {
   const run = { ...report.run, seed, id: `run-${seed}` };
-  return {
+  return upgradeReport({
     ...report,
     claims: undefined,
     run,
     verdict: { ...report.verdict, outcome },
     host: { ...report.host, outcome: host },
-  };
+  });
 }
 
 /** An executor that starts no lab. `behave` returns the report of a run, or throws. */

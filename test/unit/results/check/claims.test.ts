@@ -8,11 +8,11 @@ import { toRunEntry } from '../../../../src/results/history/run-entry.ts';
 import { summarizeRun } from '../../../../src/search/hunt/summarize-run.ts';
 import { renderRunJunit } from '../../../../src/results/report/junit.ts';
 import { evaluateLogs } from '../../../../src/results/report/render-reports.ts';
-import { getClaims } from '../../../../src/results/report/report-claims.ts';
 import { reportSchema } from '../../../../src/results/report/report.schema.ts';
 import { renderSummaryMarkdown } from '../../../../src/results/report/run-details.ts';
 import { readUserRun } from '../../../../src/search/review/sampling/user-scenario.ts';
 import { always, back, edge, healthyHostEvents, makeRun, position, S } from './make-run.ts';
+import { upgradeReport } from '../../../../src/results/report/upgrade-report.ts';
 
 const STEP = 'step-1';
 const target = { directions: [{ link: 'dci', direction: 'a>b' }], endpoints: [] };
@@ -57,7 +57,7 @@ const CAUSES = {
   'missing-records': [{ more: [{ t: -S, type: 'run-started', scenario: 'x', seed: 1 }] }, 'inconclusive'],
   'wrong-effect': [{ measured: [dose({ measured: 0, hit: 0 })] }, 'inconclusive'],
   'not-undone': [{ more: [{ t: 99 * S, type: 'not-undone', what: ['a rule'] }] }, 'inconclusive'],
-  'setup-failed': [{ more: [notice({ key: 'exec' })] }, 'inconclusive'],
+  'setup-failed': [{ more: [notice({ key: 'exec', harmless: false })] }, 'inconclusive'],
   'never-ready': [{ ...notStarted, ready: false, reason: 'never-ready' }, 'inconclusive'],
   interrupted: [{ reason: 'interrupted' }, 'fail'],
   'wall-limit': [{ reason: 'interrupted', host: [{ type: 'wall-limit', limitMs: 5000 }] }, 'fail'],
@@ -116,7 +116,7 @@ describe('the claims of a run', () => {
       const { report } = evaluate({}, value);
       assert.deepEqual(listShownOutcomes(report), everywhere(outcome));
       assert.ok(isUsable(report.claims, 'pass'));
-      assert.ok(isUsable(getClaims({ ...report, claims: undefined }), 'pass'));
+      assert.ok(isUsable(upgradeReport({ ...report, claims: undefined }).claims, 'pass'));
       assert.equal(readUserRun(report).problem, undefined);
     }
   });
@@ -132,7 +132,7 @@ describe('the claims of a run', () => {
         assert.deepEqual(listShownOutcomes(report), everywhere(outcome));
         // No version without claims has failed a run that was killed.
         if (cause !== 'killed' || value === 1)
-          assert.deepEqual(listShownOutcomes({ ...report, claims: undefined }), everywhere(outcome));
+          assert.deepEqual(listShownOutcomes(upgradeReport({ ...report, claims: undefined })), everywhere(outcome));
         if (value === 2) assert.equal(isUsable(report.claims, 'failure'), outcome === 'fail');
       }
     });

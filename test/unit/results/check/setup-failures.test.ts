@@ -6,8 +6,12 @@ import {
 } from '../../../../src/results/check/validity/setup-failures.ts';
 import { runExecLines } from '../../../../src/lab/drivers/exec-lines.ts';
 import { splitCommand } from '../../../../src/base/text/shlex.ts';
+import { readEvents } from '../../../../src/results/check/log/read-log.ts';
 
-const findSetupFailures = (events) => findInPlan(events, { topology: { nodes: [] } });
+const findSetupFailures = (events) =>
+  findInPlan(readEvents(events.map((event) => `${JSON.stringify(event)}\n`).join('')).records, {
+    topology: { nodes: [] },
+  });
 
 describe('findSetupFailures', () => {
   it("ignores an older log's notice about a command whose exit code was unknown", () => {

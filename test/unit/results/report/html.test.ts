@@ -9,6 +9,7 @@ import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
 import { always, makeRun, S } from '../check/make-run.ts';
 import { MIXED_VALUE } from '../../../../src/results/report/html/page-data.ts';
 import { renderRunTableHtml, renderRunTableMarkdown, renderRunTableText } from '../../../documents.ts';
+import { upgradeReport } from '../../../../src/results/report/upgrade-report.ts';
 
 const source = flakyWanRun(1);
 const page = { script: 'const x = 1; // </script>', style: 'p { color: red }' };
@@ -146,7 +147,7 @@ describe('the run table', () => {
       { ...first, dose: { ...first.dose, outcome: 'not-delivered' as const } },
       { ...first, run: { ...first.run, endReason: 'interrupted' } },
     ];
-    const mixed = buildRunTable([first, ...others.map((other) => ({ ...other, claims: undefined }))]);
+    const mixed = buildRunTable([first, ...others.map((other) => upgradeReport({ ...other, claims: undefined }))]);
     assert.equal(mixed.rows.length, 4);
     assert.deepEqual([...new Set(mixed.spread.map(({ n }) => n))], [1]);
   });

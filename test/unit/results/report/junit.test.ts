@@ -4,6 +4,7 @@ import { renderRunJunit } from '../../../../src/results/report/junit.ts';
 import { renderReports } from '../../../../src/results/report/render-reports.ts';
 import type { Report } from '../../../../src/results/report/report.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
+import { upgradeReport } from '../../../../src/results/report/upgrade-report.ts';
 
 const { report } = renderReports(flakyWanRun(1));
 
@@ -97,7 +98,7 @@ describe('junit.xml', () => {
     } as Report['verdict'];
     const run = { ...report.run, endReason: 'never-ready' };
     const checks = report.checks.map((check) => ({ ...check, outcome: 'inconclusive' as const }));
-    const [first] = parseJunit({ ...report, claims: undefined, run, verdict, checks }).cases;
+    const [first] = parseJunit(upgradeReport({ ...report, claims: undefined, run, verdict, checks })).cases;
     assert.deepEqual(first?.error, {
       '@type': 'inconclusive',
       '@message': reason,
@@ -137,14 +138,14 @@ describe('junit.xml', () => {
     } satisfies Report['verdict'];
     const old = { ...report, claims: undefined };
     const clean = { outcome: 'not-clean', left: ['veth'] };
-    assert.equal(parseJunit({ ...old, verdict, clean }).cases[0]?.error?.['@type'], 'not-clean');
+    assert.equal(parseJunit(upgradeReport({ ...old, verdict, clean })).cases[0]?.error?.['@type'], 'not-clean');
     const invalid = {
       outcome: 'inconclusive',
       checks: 'fail',
       reason: 'stall',
       details: ['by mariadbd'],
     } satisfies Report['verdict'];
-    assert.equal(parseJunit({ ...old, verdict: invalid }).cases[0]?.error?.['@message'], 'stall');
+    assert.equal(parseJunit(upgradeReport({ ...old, verdict: invalid })).cases[0]?.error?.['@message'], 'stall');
   });
 
   it('handles control characters, markup and lone surrogates', () => {

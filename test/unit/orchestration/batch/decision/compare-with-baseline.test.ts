@@ -6,6 +6,7 @@ import {
 import { renderReports } from '../../../../../src/results/report/render-reports.ts';
 import { parseQuantity } from '../../../../../src/input/scenario/quantity-format.ts';
 import { flakyWanRun } from '../../../../golden/flaky-wan-run.ts';
+import { upgradeReport } from '../../../../../src/results/report/upgrade-report.ts';
 
 const BASELINE = [10, 10.1, 9.9, 10.2, 9.8];
 const shift = (by: number) => BASELINE.map((value) => value + by);
@@ -99,7 +100,9 @@ describe('readMeasuredValues', () => {
   it('gives no values for an invalid or inconclusive run, or for a partial value', () => {
     const { report } = renderReports(flakyWanRun(1));
     const hasValues = (changes, isTrusted = true) =>
-      [...readMeasuredValues({ ...report, ...changes }, isTrusted).values()].some(({ value }) => value !== null);
+      [...readMeasuredValues(upgradeReport({ ...report, ...changes }), isTrusted).values()].some(
+        ({ value }) => value !== null,
+      );
     assert.ok(hasValues({}));
     assert.ok(!hasValues({}, false));
     assert.ok(!hasValues({ verdict: { ...report.verdict, outcome: 'inconclusive' } }));

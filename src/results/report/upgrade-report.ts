@@ -1,22 +1,29 @@
 import { getClaimId } from '../check/claims.ts';
-import type { ClaimResult } from '../check/result.ts';
-import type { Report } from './report.ts';
+import type { ClaimResult, MeasureStatus } from '../check/result.ts';
+import type { Report, StoredReport } from './report.ts';
 
-const REQUIRED_PARTS = ['run', 'verdict', 'dose', 'host', 'clean', 'checks', 'measures'] as const;
-
-/** Returns a message if a report lacks a part that every version of chaos has written. */
-export function describeMissingPart(report: Partial<Report>): string | undefined {
-  const part = REQUIRED_PARTS.find((name) => !report[name]);
-  return part && `the report is incomplete: it has no '${part}'`;
+/** Adds the claims and the status of each measure to the report of an earlier release. Call it when you read a report. */
+export function upgradeReport(report: StoredReport): Report {
+  const { claims = [] } = report;
+  return {
+    ...report,
+    claims: claims.length > 0 ? claims : deriveClaims(report),
+    measures: report.measures.map((measure) => ({ ...measure, status: measure.status ?? inferStatus(measure) })),
+  };
 }
 
-/** Returns the claims of a run. A report of an older version has none, so they are derived from its four axes. */
-export function getClaims(report: Report): readonly ClaimResult[] {
-  if (report.claims !== undefined && report.claims.length > 0) return report.claims;
-  const reason = describeMissingPart(report);
-  if (reason !== undefined) {
-    return [{ id: getClaimId('log'), about: 'log', definition: '', outcome: 'invalid', cause: 'not-recorded', reason }];
+/** The notes of an old report state the status in fixed phrases. */
+function inferStatus({ value, notes }: StoredReport['measures'][number]): MeasureStatus {
+  const hasNote = (phrase: string): boolean => notes.some((note) => note.includes(phrase));
+  if (value !== null) {
+    return hasNote('which is left out') || hasNote('before the end of the window') ? 'partial' : 'exact';
   }
+  if (hasNote(' saw no change in ')) return 'no-change';
+  return hasNote(' did not converge ') ? 'not-converged' : 'unknown';
+}
+
+/** Derives the claims from the four axes: checks, fault verification, host and cleanup. */
+function deriveClaims(report: StoredReport): ClaimResult[] {
   const { run, verdict, dose, host, clean, checks } = report;
   const claim = (about: ClaimResult['about'], outcome: ClaimResult['outcome'], name?: string): ClaimResult => ({
     id: getClaimId(about, name),
