@@ -1,9 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { mkdtempSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { findProgram } from '../../experiment/kernel/find-program.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
+import { openFile } from '../../base/linux/fs/with-file.ts';
 
 /** A browser may run until its window is closed. If it has not failed after this time, it counts as started. */
 const STARTUP_WAIT_MS = 3000;
@@ -73,20 +74,16 @@ async function startBrowser(program: string, args: readonly string[], env: Envir
   // The browser outlives this process, so a pipe for its standard error would break. Use an unlinked temporary file
   // instead.
   const directory = mkdtempSync(join(tmpdir(), 'chaos-open-'));
-  const log = openSync(join(directory, 'stderr'), 'w+');
+  using log = openFile(join(directory, 'stderr'), 'w+');
   rmSync(directory, { recursive: true });
-  try {
-    const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', log] });
+  const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', log.fd] });
     child.unref();
     const failure = await waitForFailure(child, STARTUP_WAIT_MS);
     if (failure === undefined) return undefined;
     const buffer = Buffer.alloc(2 ** 16);
-    const messages = buffer.toString('utf8', 0, readSync(log, buffer, { position: 0 }));
+    const messages = buffer.toString('utf8', 0, readSync(log.fd, buffer, { position: 0 }));
     const lastLine = messages.trim().split('\n').at(-1) ?? '';
     return lastLine === '' ? failure : `${failure} (${lastLine})`;
-  } finally {
-    closeSync(log);
-  }
 }
 
 function waitForFailure(child: ChildProcess, timeoutMs?: number): Promise<string | undefined> {

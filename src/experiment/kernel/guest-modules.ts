@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, existsSync, lstatSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, lstatSync, mkdtempDisposableSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError, errorMessage } from '../../base/errors/chaos-error.ts';
 import { shortChecksum } from '../../base/linux/hash/short-checksum.ts';
@@ -48,15 +48,11 @@ function requirePackage(name: string, root: string): string {
 
 function copyPackages(layout: ReadonlyMap<string, string>, directory: string): void {
   makeCacheDirectory(dirname(directory));
-  const staging = mkdtempSync(`${directory}-`);
-  try {
+  using staging = mkdtempDisposableSync(`${directory}-`);
     for (const [target, source] of layout) {
       const filter = (path: string): boolean => basename(path) !== 'node_modules';
-      cpSync(source, join(staging, target), { recursive: true, dereference: true, filter });
+      cpSync(source, join(staging.path, target), { recursive: true, dereference: true, filter });
     }
-    chmodSync(staging, 0o755);
-    renameSync(staging, directory);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-  }
+    chmodSync(staging.path, 0o755);
+    renameSync(staging.path, directory);
 }

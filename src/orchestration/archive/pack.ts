@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
+import { readlinkSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
@@ -18,6 +18,7 @@ import {
   ARCHIVE_PATHS,
   type ArchiveManifest,
 } from './format.ts';
+import { openFile } from '../../base/linux/fs/with-file.ts';
 
 /** A file from the disk, or a generated file. Names are relative to the top-level directory. */
 export type ArchiveSource = ArchiveMember | { readonly name: string; readonly text: string };
@@ -104,18 +105,14 @@ function unsupportedFileError(path: string, reason: string): ChaosError {
 }
 
 function* readChunks(path: string, size: number): Generator<Buffer, void> {
-  const file = openSync(path, 'r');
-  try {
+  using file = openFile(path, 'r');
     for (let remaining = size; remaining > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(remaining, READ_BYTES));
-      const length = readSync(file, chunk);
+      const length = readSync(file.fd, chunk);
       if (length === 0) throw new ChaosError('cannot-run-here', `${path} changed during the export`);
       remaining -= length;
       yield chunk.subarray(0, length);
     }
-  } finally {
-    closeSync(file);
-  }
 }
 
 async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, void> {

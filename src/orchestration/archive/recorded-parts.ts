@@ -1,7 +1,5 @@
-import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { toShortHex } from '../../base/linux/hash/short-checksum.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { exists, readOrDefault } from '../../base/linux/fs/read-or-default.ts';
 import { cacheDirectory, userCacheDirectory, SHARED_CACHE } from '../../base/linux/paths/cache-directory.ts';
@@ -15,7 +13,7 @@ import type { RunFile } from '../../experiment/run-file/run-file.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
 import { orderLayers } from '../runner/images/lab-images.ts';
 import { engineDigest, createLayersHasher } from '../runner/provenance.ts';
-import { addFileToHash } from '../runner/directory/run-sources.ts';
+import { hashFile } from '../../base/linux/fs/read-chunks.ts';
 
 const EXPORT_REPLAY_HINT =
   'Or run "chaos replay" on it, check that the new run still shows what you need, and export the new run';
@@ -50,15 +48,12 @@ export function findRecordedKernel({ build, versions }: RunFile): RecordedKernel
     .filter(({ info }) => (info.binary ?? info.digest) === build.kernel)
     .map(({ info, directory }) => ({ info, path: join(directory, 'linux') }))
     .filter(({ path }) => exists(path));
-  const intact = candidates.find(({ path }) => fileDigest(path) === build.kernel);
+  const intact = candidates.find(({ path }) => hashFile(path).startsWith(build.kernel));
   if (intact !== undefined) return intact;
   const name = `kernel ${build.kernel} (Linux ${versions['kernel'] ?? '?'})`;
   throw unavailableError(name, candidates[0]?.path);
 }
 
-function fileDigest(path: string): string {
-  return toShortHex(addFileToHash(createHash('sha256'), path));
-}
 
 export interface RecordedLayers {
   /** The layer that was the root file system of the engine. */

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Stored } from '../../base/collections/stored.ts';
 import { walkBoundEntries, type BoundEntry } from '../runner/bound/bound-entries.ts';
 import { withFileErrors } from '../../base/linux/fs/file-error.ts';
-import { addFileToHash } from '../runner/directory/run-sources.ts';
+import { hashFile } from '../../base/linux/fs/read-chunks.ts';
 
 /** One entry of a source, which is a file or directory that a lab mounts into its nodes. */
 export const sourceEntrySchema = z.strictObject({
@@ -31,7 +31,7 @@ export function digestSource(path: string): string {
       .join('\0');
     const known = knownDigests.get(path);
     if (known?.stamp === stamp) return known.digest;
-    const digest = digestEntries(entries.map((entry) => toSourceEntry(entry, hashFile)));
+    const digest = digestEntries(entries.map((entry) => toSourceEntry(entry, hashEntry)));
     knownDigests.set(path, { stamp, digest });
     return digest;
   });
@@ -54,9 +54,7 @@ export function digestEntries(entries: readonly SourceEntry[]): string {
   return hash.digest('hex');
 }
 
-export function hashFile({ path, stats }: CopiedEntry): string {
-  const hash = createHash('sha256');
+export function hashEntry({ path, stats }: CopiedEntry): string {
   // Files under /proc and /sys claim to be empty, and reading them can block.
-  if (stats.size > 0) addFileToHash(hash, path);
-  return hash.digest('hex');
+  return stats.size > 0 ? hashFile(path) : createHash('sha256').digest('hex');
 }

@@ -1,4 +1,4 @@
-import { digestEntries, hashFile, listCopiedEntries, toSourceEntry } from '../batch/source-digest.ts';
+import { digestEntries, hashEntry, listCopiedEntries, toSourceEntry } from '../batch/source-digest.ts';
 import { compareText, unique } from '../../base/collections/lists.ts';
 import { getOrCreate } from '../../base/collections/maps.ts';
 import { builtInImageVersion } from '../../lab/image/known-images.ts';
@@ -108,5 +108,5 @@ function listChangedApplications(pair: NodePair): readonly string[] {
 /** File modes are ignored, because git does not store all their bits. */
 function digestSource(source: string): string {
   const entries = exists(source) ? listCopiedEntries(source) : [];
-  return digestEntries(entries.map((entry) => ({ ...toSourceEntry(entry, hashFile), mode: 0 })));
+  return digestEntries(entries.map((entry) => ({ ...toSourceEntry(entry, hashEntry), mode: 0 })));
 }

@@ -1,4 +1,4 @@
-import { closeSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { toSafeJson } from '../../../base/errors/chaos-error.ts';
 import { formatShellCommand } from '../../../results/report/format-values.ts';
@@ -31,6 +31,7 @@ import { renderMarkdown } from '../../../results/report/document/markdown.ts';
 import { renderTerminal } from '../../../results/report/document/terminal.ts';
 import { renderRunTableCsv } from '../../../results/report/batch/run-table-csv.ts';
 import { describeRunTable } from '../../../results/report/batch/run-table-document.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
 
 /** The limit of GitLab for one file. */
 const MAX_JUNIT_BYTES = 30e6;
@@ -104,19 +105,12 @@ function* readReports(runs: readonly FinishedOutcome[]): Generator<Report, void>
 }
 
 export function writeJunit(path: string, parts: Iterable<string>, io: Pick<Io, 'err'>): void {
-  const fd = openSync(path, 'w');
-  let bytes = 0;
-  try {
-    for (const part of parts) {
-      writeFileSync(fd, part);
-      bytes += Buffer.byteLength(part);
-    }
-  } catch (error) {
-    // An error from an open file descriptor does not include the path.
-    throw error instanceof Error ? Object.assign(error, { path }) : error;
-  } finally {
-    closeSync(fd);
-  }
+  using file = openFile(path, 'w');
+let bytes = 0;
+for (const part of parts) {
+writeFileSync(file.fd, part);
+bytes += Buffer.byteLength(part);
+}
   if (bytes < MAX_JUNIT_BYTES) return;
   const size = `${Math.floor(bytes / 1e6)} MB`;
   io.err(

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { toShortHex } from '../../../base/linux/hash/short-checksum.ts';
@@ -54,16 +54,12 @@ export async function buildContainerlab(environment: Environment, onProgress: (l
   }
   const cache = dirname(dirname(path));
   mkdirSync(cache, { recursive: true });
-  const workDirectory = mkdtempSync(join(cache, 'build-'));
-  try {
-    for (const file of MODULE_FILES) copyFileSync(join(moduleDirectory, file), join(workDirectory, file));
-    await runGoBuild(workDirectory, environment, onProgress);
+  using work = mkdtempDisposableSync(join(cache, 'build-'));
+    for (const file of MODULE_FILES) copyFileSync(join(moduleDirectory, file), join(work.path, file));
+    await runGoBuild(work.path, environment, onProgress);
     mkdirSync(dirname(path), { recursive: true });
     // The rename is atomic, so concurrent builds are safe.
-    renameSync(join(workDirectory, 'containerlab'), path);
-  } finally {
-    rmSync(workDirectory, { recursive: true, force: true });
-  }
+    renameSync(join(work.path, 'containerlab'), path);
   return path;
 }
 

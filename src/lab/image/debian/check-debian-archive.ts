@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ExecaError } from 'execa';
@@ -19,10 +19,10 @@ const RELEASE_FILES_ONLY = 'Acquire::IndexTargets::deb::Packages::DefaultEnabled
  * downloaded here, or undefined on success.
  */
 export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
-  const directory = mkdtempSync(join(tmpdir(), 'chaos-archive-'));
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'chaos-archive-'));
   try {
     // oxlint-disable-next-line no-restricted-properties -- apt inherits the same environment.
-    const apt = await createApt(directory, process.env);
+    const apt = await createApt(directory.path, process.env);
     // If CHAOS_DEBIAN_SNAPSHOT is not set, both calls return the same lines.
     const sources = RELEASES.flatMap((release) => [
       ...formatReleaseSources(apt.mirror, release),
@@ -37,7 +37,5 @@ export async function checkDebianArchive(): Promise<ImageFailure | undefined> {
     if (!(error instanceof ExecaError)) throw error;
     if (error.timedOut) return { reason: `no response within ${TIMEOUT_MS / 1000} s` };
     return explainImageFailure(getFailureOutput(error));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -5,9 +5,9 @@ import type { LockedPackages } from './added-packages.ts';
 import { runApt, type AptSetup } from './apt.ts';
 import { chooseVersions, type AptInstallRequest } from './choose-versions.ts';
 import { findStatusFile } from './dpkg-status.ts';
-import { hashFile } from '../layers/layer-digest.ts';
 import { compareWithLock, parsePackageFileName } from '../locks/package-lock.ts';
 import type { StoreProgressCallback } from '../store/store-workspace.ts';
+import { hashFile } from '../../../base/linux/fs/read-chunks.ts';
 
 interface PackageDownloadRequest extends Omit<AptInstallRequest, 'statusFile'> {
   /** The layer directories of the image that gets the packages, lowest first. Empty for a new image. */

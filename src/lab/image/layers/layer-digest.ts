@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readlinkSync, readSync } from 'node:fs';
-import { withFile } from '../../../base/linux/fs/with-file.ts';
+import { readlinkSync } from 'node:fs';
 import { toShortHex } from '../../../base/linux/hash/short-checksum.ts';
 import { listLayerFiles, getFileType, type LayerFile } from './layer-files.ts';
+import { hashFile } from '../../../base/linux/fs/read-chunks.ts';
 
 /**
  * Returns a layer's name: 16 hex digits of a hash over its paths, types, modes, owners, capabilities and contents. It
@@ -32,16 +32,4 @@ function describeContent({ path, attributes }: LayerFile): string {
   }
 }
 
-/** Files are read in chunks, because Node.js cannot read more than 2 GiB at once. */
-const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 
-export function hashFile(path: string): string {
-  const digest = createHash('sha256');
-  return withFile(path, 'r', (fd) => {
-    for (;;) {
-      const bytes = readSync(fd, chunkBuffer, 0, chunkBuffer.length, null);
-      if (bytes === 0) return digest.digest('hex');
-      digest.update(chunkBuffer.subarray(0, bytes));
-    }
-  });
-}

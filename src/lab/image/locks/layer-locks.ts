@@ -1,10 +1,11 @@
-import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
+import { fstatSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { unique } from '../../../base/collections/lists.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { trySharedLock, tryLock } from '../../../base/linux/fs/file-lock.ts';
 import { readIfExists, readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import { readArgv } from '../../../base/linux/process/processes.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
 
 /**
  * Takes a shared lock on each layer, so that it cannot be removed while a lab uses it. The locks are held until the
@@ -12,20 +13,15 @@ import { readArgv } from '../../../base/linux/process/processes.ts';
  * @throws ChaosError 'cannot-run-here' if a layer is being removed
  */
 export function lockLayersForUse(directories: readonly string[]): Disposable {
-  const fds: number[] = [];
-  const release = (): void => {
-    for (const fd of fds.splice(0)) closeSync(fd);
-  };
+  using locks = new DisposableStack();
   for (const directory of directories) {
-    const fd = readIfExists(() => openSync(directory, 'r'));
-    if (fd !== undefined) fds.push(fd);
+    const fd = locks.use(readIfExists(() => openFile(directory, 'r')))?.fd;
     if (fd !== undefined && trySharedLock(fd) !== 'busy' && isSameDirectory(directory, fd)) continue;
-    release();
     throw new ChaosError('cannot-run-here', 'an image that the lab needs is being removed', {
       hint: 'try again when the removal has finished; built-in images are rebuilt automatically',
     });
   }
-  return { [Symbol.dispose]: release };
+  return locks.move();
 }
 
 /** The directory may have been moved between opening and locking it. */
@@ -33,10 +29,9 @@ function isSameDirectory(directory: string, fd: number): boolean {
   return statSync(directory, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino;
 }
 
-/** Layers that are locked for removal. */
-export interface LockedLayers {
+/** Layers that are locked for removal, until this is disposed. */
+export interface LockedLayers extends Disposable {
   readonly directories: readonly string[];
-  readonly release: () => void;
 }
 
 /**
@@ -45,18 +40,11 @@ export interface LockedLayers {
  * @throws ChaosError 'cannot-run-here' with the processes that use any of `directories`
  */
 export function lockUnusedLayers(directories: readonly string[], optional: readonly string[]): LockedLayers {
-  const opened = [...directories, ...optional].map((directory) => ({ directory, fd: openSync(directory, 'r') }));
-  const release = (): void => {
-    for (const { fd } of opened) closeSync(fd);
-  };
-  const busyDirectories = opened.filter(({ fd }) => tryLock(fd) === 'busy').map((each) => each.directory);
-  const requiredButBusy = busyDirectories.filter((path) => directories.includes(path));
-  if (requiredButBusy.length === 0) {
-    const unused = opened.map((each) => each.directory).filter((path) => !busyDirectories.includes(path));
-    return { directories: unused, release };
-  }
-  const lockHolders = unique(requiredButBusy.flatMap(describeLockHolders));
-  release();
+  using locks = new DisposableStack();
+  const unused = [...directories, ...optional].filter((path) => tryLock(locks.use(openFile(path, 'r')).fd) !== 'busy');
+  const busy = directories.filter((path) => !unused.includes(path));
+  if (busy.length === 0) return Object.assign(locks.move(), { directories: unused });
+  const lockHolders = unique(busy.flatMap(describeLockHolders));
   throw new ChaosError('cannot-run-here', `the image is in use by ${lockHolders.join(', ') || 'another process'}`, {
     hint: 'wait for the run to end, or find the lab with chaos lab list and stop it with chaos lab down NAME',
   });

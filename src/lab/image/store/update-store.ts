@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, mkdtempSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
 import { isWritable } from '../../../base/linux/fs/read-or-default.ts';
@@ -87,7 +87,8 @@ export async function removeStoredImages(manifests: readonly ImageManifest[], op
     using _buildLock = hasBuiltIn ? await lockStore(store, 'build', options) : undefined;
     using _removalLock = await lockStore(store, 'removal', options);
     const { manifestFiles, layers } = planRemoval(store, manifests);
-    await runRemoval(store, manifestFiles, lockUnusedLayers(layers, []), options);
+    using locked = lockUnusedLayers(layers, []);
+await runRemoval(store, manifestFiles, locked, options);
   }
   await cleanStoreIfIdle(store, { ...options, signal: undefined });
 }
@@ -104,23 +105,15 @@ async function cleanStoreIfIdle(store: string, options: StoreOptions): Promise<v
   using removalLock = buildLock && tryLockStore(store, 'removal');
   if (removalLock === undefined) return;
   await removeStaleDirectories(store, WORK_PREFIX, TRANSFER_PREFIX);
-  await runRemoval(store, [], lockUnusedLayers([], planRemoval(store, []).orphanedLayers), options);
+  using orphans = lockUnusedLayers([], planRemoval(store, []).orphanedLayers);
+await runRemoval(store, [], orphans, options);
   await convertLegacyLayers(store, options);
 }
 
-async function runRemoval(
-  store: string,
-  files: readonly string[],
-  { directories, release }: LockedLayers,
-  options: StoreOptions,
-): Promise<void> {
-  try {
-    if (files.length + directories.length === 0) return;
-    const layers = directories.map((path) => basename(path));
-    await runInStore(store, { action: 'remove', files, layers }, options, store, TRANSFER_PREFIX);
-  } finally {
-    release();
-  }
+async function runRemoval(store: string, files: readonly string[], { directories }: LockedLayers, options: StoreOptions): Promise<void> {
+  if (files.length + directories.length === 0) return;
+  const layers = directories.map((path) => basename(path));
+  await runInStore(store, { action: 'remove', files, layers }, options, store, TRANSFER_PREFIX);
 }
 
 /** Removes the work directories of killed processes. The caller must hold the locks that exclude live processes. */
@@ -162,22 +155,16 @@ export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment
  */
 async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
   const layers = join(store, 'layers');
-  const legacyLayers = findLegacyLayers(layers);
-  if (legacyLayers.length === 0) return;
-  const { directories, release } = lockUnusedLayers(
-    [],
-    legacyLayers.map((digest) => join(layers, digest)),
-  );
-  try {
-    if (directories.length === 0) return;
-    options.progress('converting layers from an earlier version so that all users can use them safely');
-    const digests = directories.map((path) => basename(path));
+  const legacyLayers = findLegacyLayers(layers).map((digest) => join(layers, digest));
+using locked = lockUnusedLayers([], legacyLayers);
+if (locked.directories.length === 0) return;
+try {
+options.progress('converting layers from an earlier version so that all users can use them safely');
+    const digests = locked.directories.map((path) => basename(path));
     await runInStore(store, { action: 'convert', layers: digests }, options);
   } catch (error) {
     if (error instanceof ChaosError && error.code === 'interrupted') throw error;
     options.progress(errorMessage(error));
-  } finally {
-    release();
   }
 }
 
@@ -241,12 +228,8 @@ export async function exportFromStore(
 ): Promise<void> {
   const isUserStore = store === userStorePath(options.environment);
   const sandboxArgv = isUserStore ? storeSandboxArgv(command.action) : [];
-  const work = mkdtempSync(join(workParent, '.chaos-export-'));
-  try {
-    await runStoreCommand(sandboxArgv, createWorkspace(store, work, sandboxArgv), command, options);
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  using work = mkdtempDisposableSync(join(workParent, '.chaos-export-'));
+await runStoreCommand(sandboxArgv, createWorkspace(store, work.path, sandboxArgv), command, options);
 }
 
 /** Runs in the sandbox, because the files may belong to users that exist only there. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
@@ -142,8 +142,7 @@ function createWorkDirectory(options: StoreOptions): Disposable & { readonly pat
   for (const stale of readdirSync(parent).filter((entry) => !existsSync(`/proc/${parseInt(entry, 10)}`))) {
     rmSync(join(parent, stale), { recursive: true, force: true });
   }
-  const path = mkdtempSync(join(parent, `${process.pid}-`));
-  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
+  return mkdtempDisposableSync(join(parent, `${process.pid}-`));
 }
 
 async function succeeds([file = '', ...argv]: readonly string[], options: StoreOptions): Promise<boolean> {

@@ -5,7 +5,7 @@ import { ConfinedPath } from '../../../base/linux/fs/confined-path.ts';
 import { parseSignal } from '../../../base/linux/process/parse-signal.ts';
 import type { ImageConfig, ImageOrigin } from '../../../model/topology/image-manifest.ts';
 import { storeLayer, storeManifest } from '../store/write-store.ts';
-import { hashFile, layerDigest } from '../layers/layer-digest.ts';
+import { layerDigest } from '../layers/layer-digest.ts';
 import { toImageConfig, type OciConfig } from './oci-config.ts';
 import { parseOciConfig } from './parse-oci-config.ts';
 import { architecture } from '../locks/package-lock.ts';
@@ -19,6 +19,7 @@ import { exposeDockerLogin } from './docker-login.ts';
 import { checkLayerDigests, damagedImageError, describeDamage } from './damaged-image.ts';
 import { decompressTar } from './decompress.ts';
 import { unpackImage } from './unpack-image.ts';
+import { hashFile } from '../../../base/linux/fs/read-chunks.ts';
 
 export interface PullImagesCommand {
   readonly action: 'pull';

@@ -1,5 +1,6 @@
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { constants, fstatSync, readSync } from 'node:fs';
 import type { FileAttributes } from '../layers/layer-files.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
 
 /** A member of an uncompressed tar archive. Its content is the `size` bytes at `offset` in the file `archive`. */
 export interface TarEntry {
@@ -26,14 +27,13 @@ const FILE_TYPES = [S_IFREG, S_IFREG, S_IFLNK, S_IFCHR, S_IFBLK, S_IFDIR, S_IFIF
  * @throws Error if the archive is damaged, or has a member that an image layer cannot have
  */
 export function* listTarEntries(archive: string): Generator<TarEntry> {
-  const fd = openSync(archive, 'r');
-  const read = (position: number, length: number): Buffer => {
+  using file = openFile(archive, 'r');
+const read = (position: number, length: number): Buffer => {
     const buffer = Buffer.alloc(length);
-    readSync(fd, buffer, 0, length, position);
+    readSync(file.fd, buffer, 0, length, position);
     return buffer;
   };
-  try {
-    const archiveSize = fstatSync(fd).size;
+  const archiveSize = fstatSync(file.fd).size;
     const extensions = new Map<string, Buffer>();
     for (let offset = BLOCK_BYTES; ;) {
       const header = read(offset - BLOCK_BYTES, BLOCK_BYTES);
@@ -55,26 +55,19 @@ export function* listTarEntries(archive: string): Generator<TarEntry> {
       }
       offset += (Math.ceil(size / BLOCK_BYTES) + 1) * BLOCK_BYTES;
     }
-  } finally {
-    closeSync(fd);
-  }
 }
 
 const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 
 /** Yields the content of a member. Each chunk is valid only until the next chunk is read. */
 export function* readContent({ archive, offset, size }: TarEntry): Generator<Buffer> {
-  const fd = openSync(archive, 'r');
-  try {
+  using file = openFile(archive, 'r');
     for (let position = 0; position < size;) {
-      const bytes = readSync(fd, chunkBuffer, 0, Math.min(chunkBuffer.length, size - position), offset + position);
+      const bytes = readSync(file.fd, chunkBuffer, 0, Math.min(chunkBuffer.length, size - position), offset + position);
       if (bytes === 0) throw new Error(`${archive} is truncated`);
       yield chunkBuffer.subarray(0, bytes);
       position += bytes;
     }
-  } finally {
-    closeSync(fd);
-  }
 }
 
 function parseHeader(

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { sendArchive, type ArchiveMember } from '../tar-stream.ts';
 import type { LabHostConnection } from './connection.ts';
 
@@ -9,15 +10,9 @@ export async function uploadFiles(
 ): Promise<string> {
   signal?.throwIfAborted();
   using channel = connection.open('files', null);
-  const abort = (): void => channel.close();
   // Use a derived signal, because Node.js warns about a signal with more than ten listeners.
-  const derivedSignal = signal && AbortSignal.any([signal]);
-  derivedSignal?.addEventListener('abort', abort);
-  try {
-    await sendArchive(channel, members);
-    signal?.throwIfAborted();
-    return await channel.next();
-  } finally {
-    derivedSignal?.removeEventListener('abort', abort);
-  }
+using _listener = signal && addAbortListener(AbortSignal.any([signal]), () => channel.close());
+await sendArchive(channel, members);
+signal?.throwIfAborted();
+return await channel.next();
 }

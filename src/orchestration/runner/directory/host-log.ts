@@ -1,18 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  ftruncateSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, fstatSync, ftruncateSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDiskFull } from '../../../base/linux/fs/full-disk.ts';
 import type { HostEvent } from '../../../model/events/events.ts';
 import { OWNER_ONLY_MODE, RESERVE_FILE } from './run-directory.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
 
 type OmitWallTime<E> = E extends unknown ? Omit<E, 'wall'> : never;
 export type NewHostEvent = OmitWallTime<HostEvent>;
@@ -77,18 +69,16 @@ export class HostLog {
 
   /** Writes whole lines or nothing. Returns false if there is no space. */
   #flush(): boolean {
-    const file = openSync(this.#path, 'a', OWNER_ONLY_MODE.file);
-    const { size } = fstatSync(file);
+    using file = openFile(this.#path, 'a', OWNER_ONLY_MODE.file);
+    const { size } = fstatSync(file.fd);
     try {
-      writeFileSync(file, this.#unwrittenText);
+      writeFileSync(file.fd, this.#unwrittenText);
       this.#unwrittenText = '';
       return true;
     } catch (error) {
       if (!isDiskFull(error)) throw error;
-      ftruncateSync(file, size);
+      ftruncateSync(file.fd, size);
       return false;
-    } finally {
-      closeSync(file);
     }
   }
 }

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { errorCode } from '../../../base/errors/chaos-error.ts';
@@ -9,9 +8,8 @@ import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import { CorruptGzipError, gunzipChunks } from '../../../base/linux/gunzip/gunzip-chunks.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import { disablePretenuring, limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
+import { readChunks } from '../../../base/linux/fs/read-chunks.ts';
 
-/** Larger buffers make V8 collect garbage more often, even if the file is short. */
-const CHUNK_BYTES = 64 * 1024;
 const LARGE_LOG_EVENTS = 100_000;
 /** Reading leaves little garbage, so the heap may grow freely until this many events are read. */
 const HUGE_LOG_EVENTS = 500_000;
@@ -111,17 +109,3 @@ class HashingLogReader {
   }
 }
 
-/** Reads a file of any size. All chunks share one buffer, so use each chunk before you request the next. */
-export function* readChunks(path: string): Generator<Buffer, undefined> {
-  const file = openSync(path, 'r');
-  try {
-    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-    for (;;) {
-      const length = readSync(file, chunk, 0, CHUNK_BYTES, null);
-      if (length === 0) return undefined;
-      yield chunk.subarray(0, length);
-    }
-  } finally {
-    closeSync(file);
-  }
-}

@@ -4,10 +4,10 @@ import { basename, join } from 'node:path';
 import { compareText } from '../../../base/collections/lists.ts';
 import { shortChecksum, toShortHex } from '../../../base/linux/hash/short-checksum.ts';
 import { hashWithoutSecrets } from './hash-without-secrets.ts';
-import { readChunks } from './read-log-file.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { serializeEngineFile, type EngineFile } from '../../../experiment/run-file/engine-file.ts';
 import type { RunFile, RunSources } from '../../../experiment/run-file/run-file.ts';
+import { readChunks } from '../../../base/linux/fs/read-chunks.ts';
 
 /**
  * Computes checksums of a run's inputs. When results differ between runs, the checksums show which input changed.
@@ -83,7 +83,3 @@ function addDirectoryToHashes(
   }
 }
 
-export function addFileToHash(hash: Hash, path: string): Hash {
-  for (const chunk of readChunks(path)) hash.update(chunk);
-  return hash;
-}

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempDisposableSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { compareText } from '../../../base/collections/lists.ts';
 import { toShortHex } from '../../../base/linux/hash/short-checksum.ts';
@@ -128,18 +128,14 @@ export async function buildContainerImages(
   const images = await prepareImageLayers(names, environment, progress);
   const directory = join(imageCacheDirectory(environment), imageSetDigest(names, environment));
   makeCacheDirectory(dirname(directory));
-  const temporaryDirectory = mkdtempSync(`${directory}-`);
-  try {
-    chmodSync(temporaryDirectory, 0o755);
-    const workDirectory = join(temporaryDirectory, 'work');
+  using temporary = mkdtempDisposableSync(`${directory}-`);
+    chmodSync(temporary.path, 0o755);
+    const workDirectory = join(temporary.path, 'work');
     mkdirSync(workDirectory);
-    await buildImagesInSandbox({ ...imagePaths(temporaryDirectory), work: workDirectory, images }, progress);
+    await buildImagesInSandbox({ ...imagePaths(temporary.path), work: workDirectory, images }, progress);
     rmSync(workDirectory, { recursive: true });
     rmSync(directory, { recursive: true, force: true });
-    renameSync(temporaryDirectory, directory);
-  } finally {
-    rmSync(temporaryDirectory, { recursive: true, force: true });
-  }
+    renameSync(temporary.path, directory);
   return requireContainerImages(environment, imageNames);
 }
 

@@ -6,7 +6,7 @@ import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import type { ImageBuild } from '../../../model/topology/container/container-image.ts';
 import { holdsRun } from '../bound/bound-entries.ts';
 import { DEFAULT_REPORTS_DIRECTORY } from '../directory/output-names.ts';
-import { addFileToHash } from '../directory/run-sources.ts';
+import { readChunks } from '../../../base/linux/fs/read-chunks.ts';
 
 /** A line of .dockerignore. */
 interface IgnoreRule {
@@ -51,7 +51,7 @@ function hashDirectory(
     if (!isIgnored) {
       const content = stats.isFile() ? stats.size : stats.isSymbolicLink() && readlinkSync(path);
       hash.update(JSON.stringify([name, stats.mode, content]));
-      if (stats.isFile()) readOrDefault(undefined, () => addFileToHash(hash, path));
+      if (stats.isFile()) readOrDefault(undefined, () => readChunks(path).forEach((chunk) => hash.update(chunk)));
     }
     const mayHaveFiles = !isIgnored || rules.some(({ isException }) => isException);
     if (stats.isDirectory() && mayHaveFiles) hashDirectory(hash, context, name, rules, skipped);

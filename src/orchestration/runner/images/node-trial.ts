@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../../base/errors/chaos-error.ts';
@@ -54,15 +54,14 @@ export async function testNodeStartup(
 
 /** Starts the test sandbox. Returns the reason if it failed, or undefined if it passed. */
 async function runTestSandbox(options: NodeStartTestOptions, environment: Environment): Promise<string | undefined> {
-  const runDirectory = mkdtempSync(join(tmpdir(), 'chaos-doctor-'));
-  let images: ReturnType<typeof lockImages> | undefined;
-  try {
-    images = lockImages(NO_NODE_IMAGES, environment, options.kernel);
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'chaos-doctor-'));
+const images = lockImages(NO_NODE_IMAGES, environment, options.kernel);
+using _lock = images.lock;
     const sandbox = await startSandbox({
       ...options,
       ...images.sandboxOptions,
-      runDirectory,
-      seed: 1,
+      runDirectory: directory.path,
+seed: 1,
       stallAfterMs: TIMEOUT_MS,
       module: 'experiment/engine/trial-main.js',
       args: [],
@@ -75,8 +74,4 @@ async function runTestSandbox(options: NodeStartTestOptions, environment: Enviro
     const output = sandbox.getRecentOutput().trim().split('\n');
     const cause = output.find((line) => /^\w*Error\b/.test(line)) ?? output.slice(-3).join(' | ');
     return `the sandbox ended with ${signal ?? `exit code ${String(code)}`}: ${cause}`;
-  } finally {
-    images?.lock[Symbol.dispose]();
-    rmSync(runDirectory, { recursive: true, force: true });
-  }
 }
