@@ -1,6 +1,7 @@
 import { formatBuildProgress } from '../experiment/kernel/build/build-estimator.ts';
 import type { BuildListener } from '../experiment/kernel/build/build-progress.ts';
-import { isLiveTerminal, type Io } from './io.ts';
+import type { Io } from './io.ts';
+import { openScreen } from './run/progress/screen.ts';
 
 const BAR_WIDTH = 30;
 
@@ -9,35 +10,22 @@ const BAR_WIDTH = 30;
  * disposed, print all other messages through the returned listener.
  */
 export async function createBuildProgress(io: Io): Promise<BuildListener & Disposable> {
-  return isLiveTerminal(io) ? await createProgressBar(io) : createProgressLog(io);
-}
-
-async function createProgressBar(io: Io): Promise<BuildListener & Disposable> {
-  const { createLogUpdate } = await import('log-update');
-  const liveLine = createLogUpdate(process.stderr, { showCursor: true });
-  return {
-    onStep(line) {
-      liveLine.clear();
-      io.err(`kernel: ${line}\n`);
-    },
-    onProgress: (completedFraction, remainingMs) =>
-      liveLine(`kernel: ${formatBar(completedFraction)} ${formatBuildProgress(completedFraction, remainingMs)}`),
-    [Symbol.dispose]: () => liveLine.clear(),
-  };
-}
-
-function createProgressLog(io: Io): BuildListener & Disposable {
+  const screen = await openScreen(io);
   let completedTenths = 0;
   return {
-    onStep: (line) => io.err(`kernel: ${line}\n`),
+    onStep(line) {
+      screen.draw([]);
+      screen.print(`kernel: ${line}`);
+    },
     onProgress(completedFraction, remainingMs) {
+      const progress = formatBuildProgress(completedFraction, remainingMs);
+      if (screen.isLive) return screen.draw([`kernel: ${formatBar(completedFraction)} ${progress}`]);
       const previousTenths = completedTenths;
       // Progress goes back down when the build restarts with another kernel series.
       completedTenths = Math.floor(completedFraction * 10);
-      if (completedTenths <= previousTenths) return;
-      io.err(`kernel: compiling: ${formatBuildProgress(completedFraction, remainingMs)}\n`);
+      if (completedTenths > previousTenths) screen.print(`kernel: compiling: ${progress}`);
     },
-    [Symbol.dispose]: () => undefined,
+    [Symbol.dispose]: () => screen[Symbol.dispose](),
   };
 }
 

@@ -5,25 +5,6 @@ function lazyCommand(name: string, about: string, importModule: () => Promise<{ 
   return { name, about, load: async () => (await importModule()).command };
 }
 
-/**
- * Loads the largest command in two steps. Node.js opens all files of an import at once, which could exceed a low limit on
- * open files before chaos can explain that limit.
- */
-async function importRunCommand(): Promise<{ command: Command }> {
-  await import('./command/validate.ts');
-  return await import('./command/run.ts');
-}
-
-async function importHuntCommand(): Promise<{ command: Command }> {
-  await importRunCommand();
-  return await import('./command/hunt.ts');
-}
-
-async function importReviewCommand(): Promise<{ command: Command }> {
-  await importRunCommand();
-  return await import('./command/review.ts');
-}
-
 const LAB_COMMANDS: CommandEntry = {
   name: 'lab',
   about: 'work with a lab by hand: up, shell, exec, down, graph and more',
@@ -105,7 +86,7 @@ export const commandSections: readonly CommandSection[] = [
         'write a first scenario for your lab, or copy a bundled example',
         () => import('./command/init.ts'),
       ),
-      lazyCommand('run', 'run scenarios and write their reports', importRunCommand),
+      lazyCommand('run', 'run scenarios and write their reports', () => import('./command/run.ts')),
       lazyCommand('open', 'open the report of the latest run in your browser', () => import('./command/open.ts')),
       lazyCommand(
         'validate',
@@ -167,8 +148,16 @@ export const commandSections: readonly CommandSection[] = [
   {
     title: 'Find weak points',
     commands: [
-      lazyCommand('hunt', 'search for fault schedules that break the checks of a scenario', importHuntCommand),
-      lazyCommand('review', 'compare how two versions of a lab handle failures, or audit one lab', importReviewCommand),
+      lazyCommand(
+        'hunt',
+        'search for fault schedules that break the checks of a scenario',
+        () => import('./command/hunt.ts'),
+      ),
+      lazyCommand(
+        'review',
+        'compare how two versions of a lab handle failures, or audit one lab',
+        () => import('./command/review.ts'),
+      ),
     ],
   },
   {

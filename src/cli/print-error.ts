@@ -14,21 +14,17 @@ const DEBUG_HINT = 'run again with CHAOS_DEBUG=1';
 /** Prints an error for the user and returns its exit code. The stack trace is printed only if CHAOS_DEBUG is set. */
 export function printError(error: unknown, io: Io): number {
   if (error instanceof ChaosError && error.code !== 'bug') {
-    printChaosError(error, io);
+    io.err(`${formatError(error)}\n`);
     if (isDebugEnabled(io)) io.err(`${formatStack(error)}\n`);
     return exitCodeForError(error.code);
   }
   const fileFailure = toFileError(error, { operation: 'write' });
   if (fileFailure !== undefined) {
-    printChaosError(fileFailure, io);
+    io.err(`${formatError(fileFailure)}\n`);
     return exitCodeForError(fileFailure.code);
   }
   printInternalError(error, io);
   return EXIT.bug;
-}
-
-function printChaosError(error: ChaosError, io: Io): void {
-  io.err(`${formatError(error)}\n`);
 }
 
 function printInternalError(error: unknown, io: Io): void {

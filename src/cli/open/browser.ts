@@ -77,13 +77,13 @@ async function startBrowser(program: string, args: readonly string[], env: Envir
   using log = openFile(join(directory, 'stderr'), 'w+');
   rmSync(directory, { recursive: true });
   const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', log.fd] });
-    child.unref();
-    const failure = await waitForFailure(child, STARTUP_WAIT_MS);
-    if (failure === undefined) return undefined;
-    const buffer = Buffer.alloc(2 ** 16);
-    const messages = buffer.toString('utf8', 0, readSync(log.fd, buffer, { position: 0 }));
-    const lastLine = messages.trim().split('\n').at(-1) ?? '';
-    return lastLine === '' ? failure : `${failure} (${lastLine})`;
+  child.unref();
+  const failure = await waitForFailure(child, STARTUP_WAIT_MS);
+  if (failure === undefined) return undefined;
+  const buffer = Buffer.alloc(2 ** 16);
+  const messages = buffer.toString('utf8', 0, readSync(log.fd, buffer, { position: 0 }));
+  const lastLine = messages.trim().split('\n').at(-1) ?? '';
+  return lastLine === '' ? failure : `${failure} (${lastLine})`;
 }
 
 function waitForFailure(child: ChildProcess, timeoutMs?: number): Promise<string | undefined> {

@@ -49,10 +49,10 @@ function requirePackage(name: string, root: string): string {
 function copyPackages(layout: ReadonlyMap<string, string>, directory: string): void {
   makeCacheDirectory(dirname(directory));
   using staging = mkdtempDisposableSync(`${directory}-`);
-    for (const [target, source] of layout) {
-      const filter = (path: string): boolean => basename(path) !== 'node_modules';
-      cpSync(source, join(staging.path, target), { recursive: true, dereference: true, filter });
-    }
-    chmodSync(staging.path, 0o755);
-    renameSync(staging.path, directory);
+  for (const [target, source] of layout) {
+    const filter = (path: string): boolean => basename(path) !== 'node_modules';
+    cpSync(source, join(staging.path, target), { recursive: true, dereference: true, filter });
+  }
+  chmodSync(staging.path, 0o755);
+  renameSync(staging.path, directory);
 }

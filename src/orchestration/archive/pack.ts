@@ -106,13 +106,13 @@ function unsupportedFileError(path: string, reason: string): ChaosError {
 
 function* readChunks(path: string, size: number): Generator<Buffer, void> {
   using file = openFile(path, 'r');
-    for (let remaining = size; remaining > 0;) {
-      const chunk = Buffer.allocUnsafe(Math.min(remaining, READ_BYTES));
-      const length = readSync(file.fd, chunk);
-      if (length === 0) throw new ChaosError('cannot-run-here', `${path} changed during the export`);
-      remaining -= length;
-      yield chunk.subarray(0, length);
-    }
+  for (let remaining = size; remaining > 0;) {
+    const chunk = Buffer.allocUnsafe(Math.min(remaining, READ_BYTES));
+    const length = readSync(file.fd, chunk);
+    if (length === 0) throw new ChaosError('cannot-run-here', `${path} changed during the export`);
+    remaining -= length;
+    yield chunk.subarray(0, length);
+  }
 }
 
 async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, void> {

@@ -48,12 +48,11 @@ export function findRecordedKernel({ build, versions }: RunFile): RecordedKernel
     .filter(({ info }) => (info.binary ?? info.digest) === build.kernel)
     .map(({ info, directory }) => ({ info, path: join(directory, 'linux') }))
     .filter(({ path }) => exists(path));
-  const intact = candidates.find(({ path }) => hashFile(path).startsWith(build.kernel));
+  const intact = candidates.find(({ path }) => hashFile(path).slice(0, 16) === build.kernel);
   if (intact !== undefined) return intact;
   const name = `kernel ${build.kernel} (Linux ${versions['kernel'] ?? '?'})`;
   throw unavailableError(name, candidates[0]?.path);
 }
-
 
 export interface RecordedLayers {
   /** The layer that was the root file system of the engine. */

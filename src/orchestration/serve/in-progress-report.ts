@@ -11,7 +11,7 @@ export function toInProgressReport(report: Report, { unknown }: Pick<RunResult, 
   return {
     ...report,
     verdict: { outcome: 'inconclusive', reason: REASON, judgement: REASON, details: [], checks: 'inconclusive' },
-    claims: undefined,
+    claims: [],
     checks: report.checks.map(toPendingCheck),
     // Drop the notes. They would say that the log ends too early, which is normal for a run in progress.
     measures: report.measures.map((measure) => ({ ...measure, notes: [] })),

@@ -228,8 +228,6 @@ export interface HostAxis {
   readonly stalledMs: number;
   readonly lateMaxMs: number;
   readonly lateCount: number;
-  /** Whether the lab's own load, such as a storm, caused the problem. */
-  readonly byLab: boolean;
 }
 
 export interface CleanupAxis {

@@ -1,7 +1,7 @@
 /** Values that are not exact: an outage that never ended has a bound, and one that slow answers may hide has a range. */
 import { formatMeasure } from '../../base/text/format.ts';
 import { getExactValue } from './measure-status.ts';
-import type { ReportMeasure } from './report.ts';
+import type { StoredReport } from './report.ts';
 
 export type BoundSide = 'lower' | 'upper';
 
@@ -16,7 +16,7 @@ export interface BoundedValue {
 export type ValueRange = readonly [low: number, high: number];
 
 /** A measure of a report has a `form`. In a history entry, the `definition` starts with it. */
-type StoredMeasure = Pick<ReportMeasure, 'value' | 'status' | 'bounds' | 'hasSlowAnswers'> & {
+type StoredMeasure = Pick<StoredReport['measures'][number], 'value' | 'status' | 'bounds' | 'hasSlowAnswers'> & {
   readonly form?: string;
   readonly definition?: string;
   readonly resolution?: number | null;

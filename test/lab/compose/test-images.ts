@@ -18,9 +18,10 @@ import { basename, dirname, join } from 'node:path';
 import { ensureBuiltInImages } from '../../../src/lab/image/ensure-images.ts';
 import { layerDigest } from '../../../src/lab/image/layers/layer-digest.ts';
 import { ATTRIBUTES_FILE, formatAttributes, listLayerFiles } from '../../../src/lab/image/layers/layer-files.ts';
-import { toImageConfig, type OciConfig } from '../../../src/lab/image/transfer/oci-config.ts';
+import { toImageConfig } from '../../../src/lab/image/transfer/oci-config.ts';
 import { layerDirectory, listImagesIn, manifestFileName, userStorePath } from '../../../src/lab/image/store/store.ts';
 import { cacheDirectory, SHARED_CACHE } from '../../../src/base/linux/paths/cache-directory.ts';
+import type { OciConfig } from '../../../src/lab/image/transfer/parse-oci-config.ts';
 
 /** A third-party image for a test. */
 export interface TestImage {

@@ -9,7 +9,7 @@ const CHUNK_BYTES = 64 * 1024;
 export function* readChunks(path: string): Generator<Buffer, undefined> {
   using file = openFile(path, 'r');
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (let length; (length = readSync(file.fd, chunk)) > 0; ) yield chunk.subarray(0, length);
+  for (let length; (length = readSync(file.fd, chunk)) > 0;) yield chunk.subarray(0, length);
 }
 
 /** Returns the SHA-256 of a file of any size, in hex. */

@@ -106,11 +106,11 @@ function* readReports(runs: readonly FinishedOutcome[]): Generator<Report, void>
 
 export function writeJunit(path: string, parts: Iterable<string>, io: Pick<Io, 'err'>): void {
   using file = openFile(path, 'w');
-let bytes = 0;
-for (const part of parts) {
-writeFileSync(file.fd, part);
-bytes += Buffer.byteLength(part);
-}
+  let bytes = 0;
+  for (const part of parts) {
+    writeFileSync(file.fd, part);
+    bytes += Buffer.byteLength(part);
+  }
   if (bytes < MAX_JUNIT_BYTES) return;
   const size = `${Math.floor(bytes / 1e6)} MB`;
   io.err(

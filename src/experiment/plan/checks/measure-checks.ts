@@ -17,6 +17,7 @@ import { getMeasureType } from './answers.ts';
 import { isRunEnd } from '../time/earlier-moments.ts';
 import { isIncluded, type SignalPlanContext } from '../plan-context.ts';
 import type { PlannedCheck, PlannedMeasure } from '../plan.ts';
+import { getBaseName } from './plan-comparison.ts';
 
 const MAX_LISTED_MEASURES = 12;
 
@@ -33,14 +34,9 @@ export function getCheckedSignals(check: PlannedCheck): readonly string[] {
   return unique(readers.flatMap(({ expression }) => getSignalPaths(expression)));
 }
 
-/** Returns the key under `measure:` for a name such as `outage[cut]` or `outage["cut"]`. */
-function getMeasureKey(name: string): string {
-  return name.split('[', 1)[0] ?? name;
-}
-
 /** Returns the keys under `measure:` that a condition may read. */
 export function listMeasureKeys(parsed: Expression): readonly string[] {
-  return unique(getSignalPaths(parsed).map(getMeasureKey));
+  return unique(getSignalPaths(parsed).map(getBaseName));
 }
 
 /**
@@ -109,7 +105,7 @@ function rejectEarlyTotal(
 }
 
 export function groupMeasures(measures: readonly PlannedMeasure[]): ReadonlyMap<string, readonly PlannedMeasure[]> {
-  return Map.groupBy(measures, ({ name }) => getMeasureKey(name));
+  return Map.groupBy(measures, ({ name }) => getBaseName(name));
 }
 
 /** Returns undefined if the scenario has no such measure. */
@@ -178,7 +174,7 @@ function rejectOtherNames(
     const { path } = operand;
     if (used.has(path) || (hasStates && !/[.[]/u.test(path) && isMeasureIncluded(context, path) === undefined))
       continue;
-    const key = getMeasureKey(path);
+    const key = getBaseName(path);
     if (isMeasureIncluded(context, key) === false) {
       throw new ExpressionError(
         offset,

@@ -55,11 +55,11 @@ export async function buildContainerlab(environment: Environment, onProgress: (l
   const cache = dirname(dirname(path));
   mkdirSync(cache, { recursive: true });
   using work = mkdtempDisposableSync(join(cache, 'build-'));
-    for (const file of MODULE_FILES) copyFileSync(join(moduleDirectory, file), join(work.path, file));
-    await runGoBuild(work.path, environment, onProgress);
-    mkdirSync(dirname(path), { recursive: true });
-    // The rename is atomic, so concurrent builds are safe.
-    renameSync(join(work.path, 'containerlab'), path);
+  for (const file of MODULE_FILES) copyFileSync(join(moduleDirectory, file), join(work.path, file));
+  await runGoBuild(work.path, environment, onProgress);
+  mkdirSync(dirname(path), { recursive: true });
+  // The rename is atomic, so concurrent builds are safe.
+  renameSync(join(work.path, 'containerlab'), path);
   return path;
 }
 

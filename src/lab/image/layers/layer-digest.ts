@@ -31,5 +31,3 @@ function describeContent({ path, attributes }: LayerFile): string {
       return (attributes.device ?? 0).toString();
   }
 }
-
-

@@ -88,7 +88,7 @@ export async function removeStoredImages(manifests: readonly ImageManifest[], op
     using _removalLock = await lockStore(store, 'removal', options);
     const { manifestFiles, layers } = planRemoval(store, manifests);
     using locked = lockUnusedLayers(layers, []);
-await runRemoval(store, manifestFiles, locked, options);
+    await runRemoval(store, manifestFiles, locked, options);
   }
   await cleanStoreIfIdle(store, { ...options, signal: undefined });
 }
@@ -106,11 +106,16 @@ async function cleanStoreIfIdle(store: string, options: StoreOptions): Promise<v
   if (removalLock === undefined) return;
   await removeStaleDirectories(store, WORK_PREFIX, TRANSFER_PREFIX);
   using orphans = lockUnusedLayers([], planRemoval(store, []).orphanedLayers);
-await runRemoval(store, [], orphans, options);
+  await runRemoval(store, [], orphans, options);
   await convertLegacyLayers(store, options);
 }
 
-async function runRemoval(store: string, files: readonly string[], { directories }: LockedLayers, options: StoreOptions): Promise<void> {
+async function runRemoval(
+  store: string,
+  files: readonly string[],
+  { directories }: LockedLayers,
+  options: StoreOptions,
+): Promise<void> {
   if (files.length + directories.length === 0) return;
   const layers = directories.map((path) => basename(path));
   await runInStore(store, { action: 'remove', files, layers }, options, store, TRANSFER_PREFIX);
@@ -156,10 +161,10 @@ export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment
 async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
   const layers = join(store, 'layers');
   const legacyLayers = findLegacyLayers(layers).map((digest) => join(layers, digest));
-using locked = lockUnusedLayers([], legacyLayers);
-if (locked.directories.length === 0) return;
-try {
-options.progress('converting layers from an earlier version so that all users can use them safely');
+  using locked = lockUnusedLayers([], legacyLayers);
+  if (locked.directories.length === 0) return;
+  try {
+    options.progress('converting layers from an earlier version so that all users can use them safely');
     const digests = locked.directories.map((path) => basename(path));
     await runInStore(store, { action: 'convert', layers: digests }, options);
   } catch (error) {
@@ -229,7 +234,7 @@ export async function exportFromStore(
   const isUserStore = store === userStorePath(options.environment);
   const sandboxArgv = isUserStore ? storeSandboxArgv(command.action) : [];
   using work = mkdtempDisposableSync(join(workParent, '.chaos-export-'));
-await runStoreCommand(sandboxArgv, createWorkspace(store, work.path, sandboxArgv), command, options);
+  await runStoreCommand(sandboxArgv, createWorkspace(store, work.path, sandboxArgv), command, options);
 }
 
 /** Runs in the sandbox, because the files may belong to users that exist only there. */

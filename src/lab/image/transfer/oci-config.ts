@@ -1,35 +1,7 @@
 import type { HealthCheck } from '../../../model/topology/topology.ts';
 import { omitInheritedTiming, parseHealthTest } from '../../../model/service/health-check.ts';
 import type { ImageConfig } from '../../../model/topology/image-manifest.ts';
-
-/** The part of an OCI image configuration that chaos uses. */
-export interface OciConfig {
-  readonly os?: string;
-  readonly architecture?: string;
-  /** The digests of the uncompressed layers. */
-  readonly rootfs?: { readonly diff_ids?: readonly string[] };
-  readonly config?: {
-    readonly Entrypoint?: readonly string[] | null;
-    readonly Cmd?: readonly string[] | null;
-    readonly Env?: readonly string[] | null;
-    readonly User?: string;
-    readonly WorkingDir?: string;
-    readonly Volumes?: Readonly<Record<string, unknown>> | null;
-    readonly StopSignal?: string;
-    /** This field is Docker's extension. */
-    readonly Healthcheck?: DockerHealthCheck | null | undefined;
-  };
-}
-
-/** The durations are in nanoseconds. */
-interface DockerHealthCheck {
-  readonly Test?: readonly string[] | null | undefined;
-  readonly Interval?: number | undefined;
-  readonly Timeout?: number | undefined;
-  readonly StartPeriod?: number | undefined;
-  readonly StartInterval?: number | undefined;
-  readonly Retries?: number | undefined;
-}
+import type { OciConfig } from './parse-oci-config.ts';
 
 /** Converts an OCI image configuration to `ImageConfig`. It omits empty values, except for `volumes`. */
 export function toImageConfig({ config = {} }: OciConfig): ImageConfig {
@@ -58,7 +30,7 @@ function toHealthCheck({
   StartPeriod = 0,
   StartInterval = 0,
   Retries = 0,
-}: DockerHealthCheck): Partial<HealthCheck> | undefined {
+}: NonNullable<NonNullable<OciConfig['config']>['Healthcheck']>): Partial<HealthCheck> | undefined {
   const argv = parseHealthTest(Test ?? []);
   if (!isNonEmptyList(argv)) return undefined;
   const timing = { intervalS: Interval / 1e9, timeoutS: Timeout / 1e9, startPeriodS: StartPeriod / 1e9 };

@@ -1,17 +1,17 @@
 import { z } from 'zod';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import type { OciConfig } from './oci-config.ts';
 
 const FIELD = /^(?:config|rootfs|diff_ids|[A-Z]\w+)$/u;
 
 const text = z.string().exactOptional();
-const words = z.array(z.string()).exactOptional();
+const words = z.array(z.string()).nullish();
 const amount = z.number().optional();
 
-const schema: z.ZodType<OciConfig> = z.object({
+const schema = z.object({
   os: text,
   architecture: text,
-  rootfs: z.object({ diff_ids: words }).exactOptional(),
+  /** The digests of the uncompressed layers. */
+  rootfs: z.object({ diff_ids: z.array(z.string()).exactOptional() }).exactOptional(),
   config: z
     .object({
       Entrypoint: words,
@@ -19,8 +19,9 @@ const schema: z.ZodType<OciConfig> = z.object({
       Env: words,
       User: text,
       WorkingDir: text,
-      Volumes: z.record(z.string(), z.unknown()).exactOptional(),
+      Volumes: z.record(z.string(), z.unknown()).nullish(),
       StopSignal: text,
+      /** This field is Docker's extension. Its durations are in nanoseconds. */
       Healthcheck: z
         .object({
           Test: words,
@@ -30,10 +31,13 @@ const schema: z.ZodType<OciConfig> = z.object({
           StartInterval: amount,
           Retries: amount,
         })
-        .optional(),
+        .nullish(),
     })
     .exactOptional(),
 });
+
+/** The part of an OCI image configuration that chaos uses. */
+export type OciConfig = z.output<typeof schema>;
 
 /** @throws ChaosError 'invalid' if a field has the wrong type */
 export function parseOciConfig(json: string, image: string): OciConfig {

@@ -28,33 +28,33 @@ const FILE_TYPES = [S_IFREG, S_IFREG, S_IFLNK, S_IFCHR, S_IFBLK, S_IFDIR, S_IFIF
  */
 export function* listTarEntries(archive: string): Generator<TarEntry> {
   using file = openFile(archive, 'r');
-const read = (position: number, length: number): Buffer => {
+  const read = (position: number, length: number): Buffer => {
     const buffer = Buffer.alloc(length);
     readSync(file.fd, buffer, 0, length, position);
     return buffer;
   };
   const archiveSize = fstatSync(file.fd).size;
-    const extensions = new Map<string, Buffer>();
-    for (let offset = BLOCK_BYTES; ;) {
-      const header = read(offset - BLOCK_BYTES, BLOCK_BYTES);
-      if (header.every((byte) => byte === 0)) return;
-      const checksum = header.reduce((sum, byte, index) => sum + (index >= 148 && index < 156 ? 32 : byte), 0);
-      if (checksum !== parseNumber(header.subarray(148, 156))) throw damagedError();
-      const flag = parseText(header.subarray(156, 157));
-      const entry = /[xgLK]/u.test(flag) ? undefined : parseHeader(header, flag, extensions);
-      const size = entry?.size ?? parseNumber(header.subarray(124, 136));
-      if (!Number.isInteger(size) || size < 0 || offset + size > archiveSize) throw damagedError();
-      if (entry !== undefined) {
-        yield { ...entry, archive, offset };
-        extensions.clear();
-      } else if (size > MAX_EXTENSION_BYTES) throw damagedError();
-      else if (flag === 'x') addPaxRecords(read(offset, size), extensions);
-      // Docker also ignores global pax records.
-      else if (flag !== 'g') {
-        extensions.set(flag === 'L' ? 'path' : 'linkpath', Buffer.from(parseText(read(offset, size))));
-      }
-      offset += (Math.ceil(size / BLOCK_BYTES) + 1) * BLOCK_BYTES;
+  const extensions = new Map<string, Buffer>();
+  for (let offset = BLOCK_BYTES; ;) {
+    const header = read(offset - BLOCK_BYTES, BLOCK_BYTES);
+    if (header.every((byte) => byte === 0)) return;
+    const checksum = header.reduce((sum, byte, index) => sum + (index >= 148 && index < 156 ? 32 : byte), 0);
+    if (checksum !== parseNumber(header.subarray(148, 156))) throw damagedError();
+    const flag = parseText(header.subarray(156, 157));
+    const entry = /[xgLK]/u.test(flag) ? undefined : parseHeader(header, flag, extensions);
+    const size = entry?.size ?? parseNumber(header.subarray(124, 136));
+    if (!Number.isInteger(size) || size < 0 || offset + size > archiveSize) throw damagedError();
+    if (entry !== undefined) {
+      yield { ...entry, archive, offset };
+      extensions.clear();
+    } else if (size > MAX_EXTENSION_BYTES) throw damagedError();
+    else if (flag === 'x') addPaxRecords(read(offset, size), extensions);
+    // Docker also ignores global pax records.
+    else if (flag !== 'g') {
+      extensions.set(flag === 'L' ? 'path' : 'linkpath', Buffer.from(parseText(read(offset, size))));
     }
+    offset += (Math.ceil(size / BLOCK_BYTES) + 1) * BLOCK_BYTES;
+  }
 }
 
 const chunkBuffer = Buffer.allocUnsafe(1 << 20);
@@ -62,12 +62,12 @@ const chunkBuffer = Buffer.allocUnsafe(1 << 20);
 /** Yields the content of a member. Each chunk is valid only until the next chunk is read. */
 export function* readContent({ archive, offset, size }: TarEntry): Generator<Buffer> {
   using file = openFile(archive, 'r');
-    for (let position = 0; position < size;) {
-      const bytes = readSync(file.fd, chunkBuffer, 0, Math.min(chunkBuffer.length, size - position), offset + position);
-      if (bytes === 0) throw new Error(`${archive} is truncated`);
-      yield chunkBuffer.subarray(0, bytes);
-      position += bytes;
-    }
+  for (let position = 0; position < size;) {
+    const bytes = readSync(file.fd, chunkBuffer, 0, Math.min(chunkBuffer.length, size - position), offset + position);
+    if (bytes === 0) throw new Error(`${archive} is truncated`);
+    yield chunkBuffer.subarray(0, bytes);
+    position += bytes;
+  }
 }
 
 function parseHeader(

@@ -11,8 +11,8 @@ export async function uploadFiles(
   signal?.throwIfAborted();
   using channel = connection.open('files', null);
   // Use a derived signal, because Node.js warns about a signal with more than ten listeners.
-using _listener = signal && addAbortListener(AbortSignal.any([signal]), () => channel.close());
-await sendArchive(channel, members);
-signal?.throwIfAborted();
-return await channel.next();
+  using _listener = signal && addAbortListener(AbortSignal.any([signal]), () => channel.close());
+  await sendArchive(channel, members);
+  signal?.throwIfAborted();
+  return await channel.next();
 }

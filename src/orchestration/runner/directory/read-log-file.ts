@@ -108,4 +108,3 @@ class HashingLogReader {
     return { ...this.#reader.end(), digest: this.#hash.digest('hex') };
   }
 }
-

@@ -82,4 +82,3 @@ function addDirectoryToHashes(
     files.update('\0');
   }
 }
-

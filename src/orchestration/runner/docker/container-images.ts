@@ -129,13 +129,13 @@ export async function buildContainerImages(
   const directory = join(imageCacheDirectory(environment), imageSetDigest(names, environment));
   makeCacheDirectory(dirname(directory));
   using temporary = mkdtempDisposableSync(`${directory}-`);
-    chmodSync(temporary.path, 0o755);
-    const workDirectory = join(temporary.path, 'work');
-    mkdirSync(workDirectory);
-    await buildImagesInSandbox({ ...imagePaths(temporary.path), work: workDirectory, images }, progress);
-    rmSync(workDirectory, { recursive: true });
-    rmSync(directory, { recursive: true, force: true });
-    renameSync(temporary.path, directory);
+  chmodSync(temporary.path, 0o755);
+  const workDirectory = join(temporary.path, 'work');
+  mkdirSync(workDirectory);
+  await buildImagesInSandbox({ ...imagePaths(temporary.path), work: workDirectory, images }, progress);
+  rmSync(workDirectory, { recursive: true });
+  rmSync(directory, { recursive: true, force: true });
+  renameSync(temporary.path, directory);
   return requireContainerImages(environment, imageNames);
 }
 

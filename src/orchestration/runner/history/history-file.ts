@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, renameSync, rmSync, writeSync } from 'node:fs';
-import { withFile } from '../../../base/linux/fs/with-file.ts';
+import { openFile, withFile } from '../../../base/linux/fs/with-file.ts';
 import { join } from 'node:path';
 import { omitUndefined } from '../../../base/collections/omit-undefined.ts';
 import { shortChecksum } from '../../../base/linux/hash/short-checksum.ts';
@@ -459,15 +459,11 @@ export function appendHistoryLines(directory: string, lines: readonly string[]):
 }
 
 function endsMidLine(path: string): boolean {
-  const file = readOrDefault(undefined, () => openSync(path, 'r'));
+  using file = readOrDefault(undefined, () => openFile(path, 'r'));
   if (file === undefined) return false;
-  try {
-    const last = Buffer.alloc(1);
-    const { size } = fstatSync(file);
-    return size > 0 && readSync(file, last, 0, 1, size - 1) === 1 && last[0] !== 0x0a;
-  } finally {
-    closeSync(file);
-  }
+  const last = Buffer.alloc(1);
+  const { size } = fstatSync(file.fd);
+  return size > 0 && readSync(file.fd, last, 0, 1, size - 1) === 1 && last[0] !== 0x0a;
 }
 
 export function replaceHistoryLines(directory: string, lines: readonly string[]): void {
@@ -494,10 +490,10 @@ const LOCK_RETRY_MS = 50;
  * the file system has no locks, or after a timeout.
  */
 export function lockHistory(directory: string): Disposable {
-  const fd = openSync(directory, 'r');
+  const file = openFile(directory, 'r');
   const sleepBuffer = new Int32Array(new SharedArrayBuffer(4));
-  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(fd) === 'busy'; waitedMs += LOCK_RETRY_MS) {
+  for (let waitedMs = 0; waitedMs < LOCK_TIMEOUT_MS && tryLock(file.fd) === 'busy'; waitedMs += LOCK_RETRY_MS) {
     Atomics.wait(sleepBuffer, 0, 0, LOCK_RETRY_MS);
   }
-  return { [Symbol.dispose]: () => closeSync(fd) };
+  return file;
 }

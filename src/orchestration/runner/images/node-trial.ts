@@ -55,23 +55,23 @@ export async function testNodeStartup(
 /** Starts the test sandbox. Returns the reason if it failed, or undefined if it passed. */
 async function runTestSandbox(options: NodeStartTestOptions, environment: Environment): Promise<string | undefined> {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'chaos-doctor-'));
-const images = lockImages(NO_NODE_IMAGES, environment, options.kernel);
-using _lock = images.lock;
-    const sandbox = await startSandbox({
-      ...options,
-      ...images.sandboxOptions,
-      runDirectory: directory.path,
-seed: 1,
-      stallAfterMs: TIMEOUT_MS,
-      module: 'experiment/engine/trial-main.js',
-      args: [],
-    });
-    const lines: string[] = [];
-    sandbox.onLine((line) => lines.push(line));
-    using _timeout = setFairTimeout(sandbox.pid, TIMEOUT_MS, () => sandbox.kill());
-    const { code, signal } = await sandbox.exited;
-    if (lines.some((line) => line.includes('"trial-passed"'))) return undefined;
-    const output = sandbox.getRecentOutput().trim().split('\n');
-    const cause = output.find((line) => /^\w*Error\b/.test(line)) ?? output.slice(-3).join(' | ');
-    return `the sandbox ended with ${signal ?? `exit code ${String(code)}`}: ${cause}`;
+  const images = lockImages(NO_NODE_IMAGES, environment, options.kernel);
+  using _lock = images.lock;
+  const sandbox = await startSandbox({
+    ...options,
+    ...images.sandboxOptions,
+    runDirectory: directory.path,
+    seed: 1,
+    stallAfterMs: TIMEOUT_MS,
+    module: 'experiment/engine/trial-main.js',
+    args: [],
+  });
+  const lines: string[] = [];
+  sandbox.onLine((line) => lines.push(line));
+  using _timeout = setFairTimeout(sandbox.pid, TIMEOUT_MS, () => sandbox.kill());
+  const { code, signal } = await sandbox.exited;
+  if (lines.some((line) => line.includes('"trial-passed"'))) return undefined;
+  const output = sandbox.getRecentOutput().trim().split('\n');
+  const cause = output.find((line) => /^\w*Error\b/.test(line)) ?? output.slice(-3).join(' | ');
+  return `the sandbox ended with ${signal ?? `exit code ${String(code)}`}: ${cause}`;
 }

@@ -10,8 +10,8 @@ import type { RunSecrets } from '../../../results/report/secrets/run-secrets.ts'
 import { formatParameter } from '../../../results/report/sections/inputs.ts';
 import { walkBoundEntries, type BoundEntry } from '../bound/bound-entries.ts';
 import { readRunFile } from '../directory/run-directory.ts';
-import { addFileToHash } from '../directory/run-sources.ts';
 import { readRunSecrets } from '../directory/read-run-secrets.ts';
+import { hashFile } from '../../../base/linux/fs/read-chunks.ts';
 
 const MAX_DIFF_BYTES = 2 ** 20;
 const MAX_DIFF_LINES = 2_000;
@@ -132,9 +132,8 @@ function toContent(text: string): FileContent {
 
 function readContent({ path, type, stats }: BoundEntry): FileContent {
   if (type === 'link') return toContent(`symbolic link to ${readlinkSync(path)}\n`);
-  const hash = addFileToHash(createHash('sha256'), path);
   const text = stats.size > MAX_DIFF_BYTES ? undefined : readFileSync(path, 'utf8');
-  return { digest: hash.digest('hex'), text: text?.includes('\0') === true ? undefined : text };
+  return { digest: hashFile(path), text: text?.includes('\0') === true ? undefined : text };
 }
 
 function createDiff(

@@ -112,7 +112,7 @@ export function evaluateHost(
   const problems = causes.map(({ text }) => text);
   const outcome = problems.length > 0 ? 'spoiled' : isUnknown ? 'unknown' : 'valid';
   const onlyEndedRun = causes.every(({ type }) => type === 'stalled' || type === 'killed');
-  return { outcome, problems, stalledMs, lateMaxMs, lateCount, byLab: isCausedByLab, cause, onlyEndedRun };
+  return { outcome, problems, stalledMs, lateMaxMs, lateCount, cause, onlyEndedRun };
 }
 
 /**

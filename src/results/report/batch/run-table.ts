@@ -135,9 +135,8 @@ function toCurveRun(report: Report, link: string | null): CurveRun {
     identity: `${run.seed} ${digest}`,
     result: { outcome: report.verdict.outcome, report: link },
     measures: measures.map((measure) => {
-      const { name, unit, value } = measure;
-      const { status } = measure;
-      const [bound, range] = [getBound({ ...measure, status }), getRange({ ...measure, status })];
+      const { name, unit, value, status } = measure;
+      const [bound, range] = [getBound(measure), getRange(measure)];
       return { name, unit: getExactUnit({ unit, status }), value, status, bound, range };
     }),
     ...(!isUsable(report.claims, 'pass') && { problem: 'invalid-run' }),

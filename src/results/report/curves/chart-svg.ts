@@ -3,7 +3,7 @@ import { maxOf } from '../../../base/collections/lists.ts';
 import type { BoundSide } from '../bounded-value.ts';
 import { escapeMarkupAndQuotes as escape } from '../escape-text.ts';
 import { chooseXScale, chooseYScale, findSmallestGap, type XScale, type YScale } from './chart-scales.ts';
-import { CHART_STYLE, MARKER_PATHS } from './chart-style.ts';
+import { MARKER_PATHS } from './chart-style.ts';
 import type { CurveLayout, CurveSeries } from './curve-layout.ts';
 import { countExcluded } from './estimate.ts';
 import { formatEstimate } from './format-estimates.ts';
@@ -15,8 +15,6 @@ export interface CurveChart {
   readonly series: readonly CurveSeries[];
   /** Predictions for each value of the parameter. They are drawn as dashed lines. */
   readonly models?: readonly { readonly label: string; readonly values: readonly number[] }[];
-  /** Embeds the style, for an SVG file. A page includes `CHART_STYLE` instead. */
-  readonly isStandalone?: boolean;
 }
 
 const WIDTH = 460;
@@ -66,7 +64,7 @@ export function renderCharts(chart: CurveChart): readonly string[] {
 }
 
 function renderChart(chart: CurveChart, frame: Frame): string {
-  const { layout, yTitle, series, models = [], isStandalone = false } = chart;
+  const { layout, yTitle, series, models = [] } = chart;
   const xAxis = renderXAxis(layout, frame);
   const legend = renderLegend(chart, xAxis.bottom + LINE_HEIGHT + 4);
   const height = Math.ceil(legend.bottom + 12);
@@ -77,7 +75,6 @@ function renderChart(chart: CurveChart, frame: Frame): string {
   );
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" class="curve-chart" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${escape(description)}">`,
-    ...(isStandalone ? [`<style>${CHART_STYLE}</style>`] : []),
     `<rect class="paper" width="${WIDTH}" height="${height}"/>`,
     renderYAxis(yTitle, frame),
     xAxis.svg,

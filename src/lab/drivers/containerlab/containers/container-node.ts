@@ -4,7 +4,7 @@ import { readOrDefault } from '../../../../base/linux/fs/read-or-default.ts';
 import type Docker from 'dockerode';
 import { ChaosError } from '../../../../base/errors/chaos-error.ts';
 import type { ImageConfig } from '../../../../model/topology/image-manifest.ts';
-import { toImageConfig, type OciConfig } from '../../../image/transfer/oci-config.ts';
+import { toImageConfig } from '../../../image/transfer/oci-config.ts';
 import {
   closeNamespaces,
   inNamespaces,
@@ -31,6 +31,7 @@ import { execInContainer, startInContainer } from './container-exec.ts';
 import { ExecStartLock } from './exec-start-lock.ts';
 import { ContainerSpawner } from '../../../../base/linux/process/container-spawner.ts';
 import { canSetClock, findSearchPath, guardCommand, type GuardedCommand } from '../guarded-command.ts';
+import type { OciConfig } from '../../../image/transfer/parse-oci-config.ts';
 
 /** The Docker daemon that runs a lab's containers. */
 export interface DockerConnection {
