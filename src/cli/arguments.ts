@@ -39,8 +39,6 @@ export interface PositionalSpec {
   readonly default?: string;
   /** Returns the values that shells offer for completion. Unlike `choices`, they do not restrict the argument. */
   readonly suggestions?: () => readonly string[];
-  /** If true, shells complete the argument as a file name. */
-  readonly file?: boolean;
 }
 
 /** The arguments that a command accepts. */

@@ -6,7 +6,6 @@ import type { LabHosts } from '../orchestration/remote/client/lab-hosts.ts';
 
 /** A `chaos` command. Each command has its own file, which is loaded only when the command is called. */
 export interface Command<A = unknown> extends CommandSyntax, LabHostSupport {
-  readonly name: string;
   readonly about: string;
   readonly examples: readonly (readonly [command: string, description: string])[];
   /** Called before the arguments are parsed, so also if they are invalid. */

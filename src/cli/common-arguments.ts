@@ -94,7 +94,6 @@ export const runArgument = {
   name: 'run',
   about: 'a run directory',
   required: true,
-  file: true,
 } as const satisfies PositionalSpec;
 
 export const optionalRunArgument = {
@@ -107,7 +106,6 @@ export const labFileArgument = {
   name: 'file',
   about: 'a lab file or a scenario',
   required: true,
-  file: true,
 } as const satisfies PositionalSpec;
 
 export const nodeArgument = {

@@ -34,7 +34,6 @@ function toRunSettings(args: OptionValues<typeof options>): RunSettings {
 }
 
 export const command = defineCommand({
-  name: 'attach',
   about: 'reconnect to detached runs on a lab host and download their results',
   positionals: [
     {

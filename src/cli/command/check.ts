@@ -10,7 +10,6 @@ import { selectLatestRun } from '../open/find-report.ts';
 import { printReport } from '../run/output/print-report.ts';
 
 export const command = defineCommand({
-  name: 'check',
   about: 'evaluate a stored run again and print the result, without writing any files',
   positionals: [{ ...optionalRunArgument, variadic: true }],
   options: {

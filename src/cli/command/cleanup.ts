@@ -10,7 +10,6 @@ import { listBackgroundLabs, removeStaleLab } from '../../orchestration/runner/h
 import { findDeadRuns, undoDeadRun, describePendingUndo } from '../lab/undo-dead-runs.ts';
 
 export const command = defineCommand({
-  name: 'cleanup',
   about:
     'undo the changes that killed runs made outside their sandboxes, and remove their files (only files that chaos created)',
   positionals: [],

@@ -26,20 +26,17 @@ import { describeComparison, type ComparedLocation } from '../../results/history
 import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
 
 export const command = defineCommand({
-  name: 'compare',
   about: 'compare two sets of runs and report significant changes',
   positionals: [
     {
       name: 'before',
       about: 'a run directory or a directory of runs; add @last, @previous or @2026-12-20 to select a batch',
       required: true,
-      file: true,
     },
     {
       name: 'after',
       about: 'the runs to compare with BEFORE, in the same form',
       required: false,
-      file: true,
     },
   ],
   options: {

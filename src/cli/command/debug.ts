@@ -10,7 +10,6 @@ import { findRun } from '../open/find-report.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({
-  name: 'debug',
   about: 'replay a run up to a given time, and open a shell in a node with the faults still active',
   positionals: [
     optionalRunArgument,

@@ -11,7 +11,6 @@ import { selectVariants } from '../../input/scenario/variants.ts';
 import { createScenarioPrinter } from '../run/plan-context.ts';
 
 export const command = defineCommand({
-  name: 'doctor',
   about: 'check that this machine can run labs, and show how to install missing requirements',
   positionals: [
     {
@@ -19,7 +18,6 @@ export const command = defineCommand({
       about: 'check only the requirements of these scenarios',
       required: false,
       variadic: true,
-      file: true,
     },
   ],
   options: {

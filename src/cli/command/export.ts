@@ -8,7 +8,6 @@ import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({
-  name: 'export',
   about: 'write a run and its kernel, engine and images to one archive, to replay it anywhere',
   positionals: [runArgument],
   options: {

@@ -24,9 +24,8 @@ import { renderTerminal } from '../../results/report/document/terminal.ts';
 import { DEFAULT_TOLERANCE_PERCENT } from '../../results/history/gate/default-tolerance.ts';
 
 export const command = defineCommand({
-  name: 'gate',
   about: 'check runs for regressions in CI (exit code 0: none, 1: regression, 2: inconclusive)',
-  positionals: [{ name: 'runs', about: 'a run directory, or a directory of runs', required: true, file: true }],
+  positionals: [{ name: 'runs', about: 'a run directory, or a directory of runs', required: true }],
   options: {
     baseline: { type: 'string', value: 'RUNS', about: 'the runs to compare against (required)' },
     tolerance: {

@@ -29,9 +29,8 @@ const LAYOUT: ResultsLayout = {
 };
 
 export const command = defineCommand({
-  name: 'hunt',
   about: 'search for fault schedules that break the checks of a scenario, and shrink them',
-  positionals: [{ name: 'file', about: 'a scenario', required: true, file: true }],
+  positionals: [{ name: 'file', about: 'a scenario', required: true }],
   options: huntOptions,
   examples: [
     ['chaos hunt vrrp-loss.yml --for 10m', 'exit code 0: no findings, 1: findings, 2: inconclusive'],

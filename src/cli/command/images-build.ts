@@ -6,7 +6,6 @@ import { runImageOperation } from '../with-images.ts';
 const BUILT_IN_IMAGE_NAMES = Object.keys(RECIPES);
 
 export const command = defineCommand({
-  name: 'build',
   about: 'build the built-in images from Debian packages, unless they already exist',
   positionals: [
     {

@@ -2,14 +2,12 @@ import { defineCommand } from '../command.ts';
 import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
-  name: 'export',
   about: 'write images to one archive, for an offline machine or a CI cache',
   positionals: [
     {
       name: 'file',
       about: 'the tar archive to write; the extension selects the compression (.tar.gz, .tar.zst)',
       required: true,
-      file: true,
     },
     { name: 'names', about: 'the images to export (default: all)', required: false, variadic: true },
   ],

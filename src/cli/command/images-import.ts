@@ -2,14 +2,12 @@ import { defineCommand } from '../command.ts';
 import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
-  name: 'import',
   about: 'import images from a `chaos images export` or `docker save` archive, or from an OCI layout',
   positionals: [
     {
       name: 'file',
       about: 'an archive, or an OCI layout directory',
       required: true,
-      file: true,
     },
   ],
   options: {

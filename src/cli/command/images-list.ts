@@ -3,7 +3,6 @@ import { defineCommand } from '../command.ts';
 import { formatImageName } from '../../lab/image/store/store.ts';
 
 export const command = defineCommand({
-  name: 'list',
   about: 'list the installed images with their digests and package versions',
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },

@@ -5,7 +5,6 @@ import { parseAssignments } from '../../orchestration/runner/read/planned-runs.t
 import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
-  name: 'pull',
   about: 'download or build third-party images, which nodes then run unmodified',
   positionals: [
     {
@@ -13,7 +12,6 @@ export const command = defineCommand({
       about: 'a lab or scenario file, a registry reference, or docker-daemon:NAME for a local Docker image',
       required: true,
       variadic: true,
-      file: true,
     },
   ],
   options: { image: imageOption, without: labFileOptions.without, set: setOption },

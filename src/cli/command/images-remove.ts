@@ -2,7 +2,6 @@ import { defineCommand } from '../command.ts';
 import { runImageOperation } from '../with-images.ts';
 
 export const command = defineCommand({
-  name: 'remove',
   about: 'remove images, and any layers that no other image uses',
   positionals: [{ name: 'names', about: 'the images to remove', required: true, variadic: true }],
   options: {},

@@ -24,7 +24,6 @@ import { STARTER_TEMPLATE } from '../../orchestration/init/starter.ts';
 import { writeTemplate, type InitTemplate } from '../../orchestration/init/template.ts';
 
 export const command = defineCommand({
-  name: 'init',
   about: 'write a first scenario for your lab, or copy a bundled example',
   positionals: [
     {
@@ -33,13 +32,11 @@ export const command = defineCommand({
         'a containerlab or Compose file, a netlab directory or a bundled example (default: a two-node, ten-second scenario)',
       required: false,
       suggestions: () => [...listBundledScenarios().keys(), ...listBundledComposeFiles().keys()],
-      file: true,
     },
     {
       name: 'directory',
       about: 'the target directory (default: the current directory)',
       required: false,
-      file: true,
     },
   ],
   options: { image: imageOption, ...labFileOptions },

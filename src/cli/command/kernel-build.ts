@@ -7,7 +7,6 @@ import { createBuildProgress } from '../build-progress.ts';
 import { formatFallbackNotice, formatEmbeddedKernel } from '../format-kernel.ts';
 
 export const command = defineCommand({
-  name: 'build',
   about: 'build the embedded kernel (takes several minutes; the result is cached)',
   positionals: [],
   options: {

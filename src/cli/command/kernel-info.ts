@@ -3,7 +3,6 @@ import { defineCommand } from '../command.ts';
 import { formatFallbackNotice, formatEmbeddedKernel } from '../format-kernel.ts';
 
 export const command = defineCommand({
-  name: 'info',
   about: 'show which embedded kernel runs will use',
   positionals: [],
   options: {

@@ -1,7 +1,6 @@
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
-  name: 'containerlab',
   about: 'build unmodified containerlab (needs Go 1.27; the result is cached) and print its path',
   positionals: [],
   options: {},

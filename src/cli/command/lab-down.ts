@@ -16,7 +16,6 @@ import { findDeadRuns } from '../lab/undo-dead-runs.ts';
 const STOP_TIMEOUT_MS = 90_000;
 
 export const command = defineCommand({
-  name: 'down',
   about: 'stop a lab that is running in the background',
   positionals: [{ name: 'lab', about: 'the lab name (default: the only running lab)', required: false }],
   options: {},

@@ -4,7 +4,6 @@ import { labNameOption, nodeArgument } from '../common-arguments.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 
 export const command = defineCommand({
-  name: 'exec',
   about: "run a command in a node of a running lab, and exit with the command's exit code",
   positionals: [nodeArgument],
   options: {

@@ -4,7 +4,6 @@ import { GRAPH_FORMATS, formatGraph } from '../lab/format-graph.ts';
 import { readLabOrScenario } from '../lab/lab-or-scenario.ts';
 
 export const command = defineCommand({
-  name: 'graph',
   about: "print the topology of a lab file, or of a scenario's lab",
   positionals: [labFileArgument],
   options: {

@@ -2,7 +2,6 @@ import { images } from '../../model/service/registry.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
-  name: 'images',
   about: 'build container images for --driver containerlab (needs root; the result is cached)',
   positionals: [
     {

@@ -10,9 +10,8 @@ import { getLabVariables, readLab, readUserFile } from '../../orchestration/runn
 import { readTemplateVariables } from '../../orchestration/runner/read/template-variables.ts';
 
 export const command = defineCommand({
-  name: 'import',
   about: 'convert a containerlab template to a plain lab file, and list unsupported keys',
-  positionals: [{ name: 'file', about: 'a containerlab topology file', required: true, file: true }],
+  positionals: [{ name: 'file', about: 'a containerlab topology file', required: true }],
   options: {
     to: {
       type: 'string',

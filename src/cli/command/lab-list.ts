@@ -9,7 +9,6 @@ import { connectToLab } from '../../orchestration/runner/held-lab/lab-client.ts'
 import { listBackgroundLabs, type BackgroundLab } from '../../orchestration/runner/held-lab/lab-directory.ts';
 
 export const command = defineCommand({
-  name: 'list',
   about: 'list the running labs with their nodes and addresses',
   positionals: [],
   options: { json: { type: 'boolean', about: 'print the list as JSON' } },

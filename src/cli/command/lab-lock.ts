@@ -6,7 +6,6 @@ import { runImageOperation } from '../with-images.ts';
 import { updateLabImages } from '../../orchestration/runner/images/install-images.ts';
 
 export const command = defineCommand({
-  name: 'lock',
   about: "update a lab's extra packages or a Compose file's images, and write its lock file",
   positionals: [labFileArgument],
   options: { variant: variantOption },

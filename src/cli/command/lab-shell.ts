@@ -3,7 +3,6 @@ import { labNameOption, nodeArgument } from '../common-arguments.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 
 export const command = defineCommand({
-  name: 'shell',
   about: 'open a shell in a node of a running lab',
   positionals: [nodeArgument],
   options: {

@@ -21,7 +21,6 @@ import { withCaller } from '../process-signals.ts';
 import { createInstaller } from '../with-images.ts';
 
 export const command = defineCommand({
-  name: 'up',
   about: 'start a lab and keep it running until Ctrl-C, or in the background with -d',
   positionals: [labFileArgument],
   options: {

@@ -9,11 +9,10 @@ const CATEGORIES = ['faults', 'observers', 'probes', 'images', 'drivers', 'profi
 type ListCategory = (typeof CATEGORIES)[number];
 
 export const command = defineCommand({
-  name: 'list',
   about: 'list the available faults, observers, probes and other building blocks',
   positionals: [
     { name: 'what', about: 'the category', required: true, choices: CATEGORIES },
-    { name: 'file', about: 'the scenario (only for signals)', required: false, file: true },
+    { name: 'file', about: 'the scenario (only for signals)', required: false },
   ],
   options: {
     variant: variantOption,

@@ -24,7 +24,6 @@ import type { BatchResults } from '../../orchestration/batch/decision/outcomes.t
 const { junit, summary, html, keep, json, gate, baseline, tolerance } = runOptions;
 
 export const command = defineCommand({
-  name: 'merge',
   about: 'combine the shards of a batch into one dashboard, JUnit file and exit code',
   positionals: [
     {
@@ -32,7 +31,6 @@ export const command = defineCommand({
       about: 'the output directories of chaos run --shard, or a directory that contains them',
       required: true,
       variadic: true,
-      file: true,
     },
   ],
   options: {

@@ -6,9 +6,8 @@ import { defineCommand } from '../command.ts';
 import { noRunsError, parseRunSelector, selectRuns } from '../../orchestration/runner/history/select-runs.ts';
 
 export const command = defineCommand({
-  name: 'metrics',
   about: 'print the latest result of each scenario as OpenMetrics, for Prometheus and Grafana',
-  positionals: [{ name: 'runs', about: 'a directory of runs', required: true, file: true }],
+  positionals: [{ name: 'runs', about: 'a directory of runs', required: true }],
   options: {
     out: {
       type: 'string',

@@ -9,14 +9,12 @@ import { openInBrowser } from '../open/browser.ts';
 import { describeRun, findPage } from '../open/find-report.ts';
 
 export const command = defineCommand({
-  name: 'open',
   about: 'open the report of the latest run, or of RUN, in your browser',
   positionals: [
     {
       name: 'run',
       about: 'a run directory, a directory of runs (the table of a sweep, or else its latest run), or an HTML report',
       required: false,
-      file: true,
     },
   ],
   options: {},

@@ -49,7 +49,6 @@ const options = {
 type PcapArgs = OptionValues<typeof options> & { readonly run: string };
 
 export const command = defineCommand({
-  name: 'pcap',
   about: "write a run's packets to a pcapng file for Wireshark, annotated with the effect of each fault",
   positionals: [optionalRunArgument],
   options,

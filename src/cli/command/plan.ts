@@ -22,9 +22,8 @@ function formatVariantLine(variant: Variant | undefined): string {
 }
 
 export const command = defineCommand({
-  name: 'plan',
   about: 'show the resolved timeline of a scenario without starting anything (a dry run)',
-  positionals: [{ name: 'file', about: 'a scenario', required: true, file: true }],
+  positionals: [{ name: 'file', about: 'a scenario', required: true }],
   options: {
     seed: seedOption,
     set: setOption,

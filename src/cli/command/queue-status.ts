@@ -11,7 +11,6 @@ import { formatElapsedMs } from '../format-time.ts';
 import { queueArgument, readQueueUrl } from '../queue-options.ts';
 
 export const command = defineCommand({
-  name: 'status',
   about: 'show the workers of a queue, and the progress of its batches',
   positionals: [queueArgument],
   options: { json: { type: 'boolean', about: 'print the status as JSON' } },

@@ -17,14 +17,12 @@ import { startProgress } from '../run/progress/progress.ts';
 import { checkTrusted, replayExportedRun, printReplayResult } from '../run/replay-exported-run.ts';
 
 export const command = defineCommand({
-  name: 'replay',
   about: 'rerun a run directory or an exported run, and verify that it is identical',
   positionals: [
     {
       name: 'run',
       about: 'a run directory, or an archive from chaos export (default: the latest run)',
       required: false,
-      file: true,
     },
   ],
   options: {

@@ -20,7 +20,6 @@ function dashboardOutError(directory: string): ChaosError {
 }
 
 export const command = defineCommand({
-  name: 'report',
   about: 'regenerate the reports of a stored run, or the dashboard of a directory of runs',
   positionals: [
     {
@@ -28,7 +27,6 @@ export const command = defineCommand({
       about: 'a run directory, or a directory of runs (writes its dashboard, index.html)',
       required: true,
       variadic: true,
-      file: true,
     },
   ],
   options: {

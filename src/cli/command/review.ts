@@ -50,11 +50,10 @@ const RUNNING_LAB_LAYOUT: ResultsLayout = {
 };
 
 export const command = defineCommand({
-  name: 'review',
   about: 'compare how two versions of a lab handle every link and node failure, or audit one lab',
   positionals: [
-    { name: 'old', about: 'a lab file, a directory, or a git revision (REV or REV:PATH)', required: true, file: true },
-    { name: 'new', about: 'the changed lab. Without it, the first lab is audited', required: false, file: true },
+    { name: 'old', about: 'a lab file, a directory, or a git revision (REV or REV:PATH)', required: true },
+    { name: 'new', about: 'the changed lab. Without it, the first lab is audited', required: false },
   ],
   options: reviewOptions,
   examples: [

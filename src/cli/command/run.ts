@@ -25,7 +25,6 @@ import { formatShard } from '../../orchestration/batch/shards/shard.ts';
 import { createPlanContext } from '../run/plan-context.ts';
 
 export const command = defineCommand({
-  name: 'run',
   about: 'run scenarios and write their reports',
   positionals: [
     {
@@ -34,7 +33,6 @@ export const command = defineCommand({
       // Required unless `--last-failed` is given. `prepare` checks this.
       required: false,
       variadic: true,
-      file: true,
     },
   ],
   options: runOptions,

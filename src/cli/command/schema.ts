@@ -2,7 +2,6 @@ import { toSafeJson } from '../../base/errors/chaos-error.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
-  name: 'schema',
   about: 'print a JSON Schema (draft 2020-12)',
   positionals: [
     {

@@ -13,7 +13,6 @@ import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { ProcessSignals } from '../process-signals.ts';
 
 export const command = defineCommand({
-  name: 'serve',
   about: 'serve the dashboard and reports over HTTP, including runs in progress, until Ctrl-C',
   positionals: [
     {
@@ -21,7 +20,6 @@ export const command = defineCommand({
       about: 'a directory of runs, or a run directory (default: reports)',
       default: 'reports',
       required: false,
-      file: true,
     },
   ],
   options: {

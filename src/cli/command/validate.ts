@@ -32,7 +32,6 @@ import { createMasker } from '../../experiment/secrets/masker.ts';
 import { findLabSecrets } from '../../experiment/secrets/find-in-data.ts';
 
 export const command = defineCommand({
-  name: 'validate',
   about: 'check scenarios and their labs without starting anything',
   positionals: [
     {
@@ -40,7 +39,6 @@ export const command = defineCommand({
       about: 'scenarios, labs, or directories of scenarios',
       required: true,
       variadic: true,
-      file: true,
     },
   ],
   options: {

@@ -34,7 +34,6 @@ const EXIT_CODES: Readonly<Record<FailureExplanation['answer'], number>> = {
 const preparedFailures = new WeakMap<object, StoredFailure>();
 
 export const command = defineCommand({
-  name: 'why',
   about: 'find the fault that caused a check to fail, by rerunning without one step at a time',
   positionals: [
     optionalRunArgument,

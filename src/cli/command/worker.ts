@@ -24,7 +24,6 @@ const NS_PER_HOUR = 3600 * NS_PER_S;
 const TYPICAL_RUN_MB = 1024;
 
 export const command = defineCommand({
-  name: 'worker',
   about: 'take runs from a queue until stopped',
   positionals: [queueArgument],
   options: {

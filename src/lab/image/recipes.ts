@@ -9,7 +9,6 @@ export const BASE_IMAGE = 'base';
 export const ENGINE_IMAGE = 'engine';
 
 interface ImageRecipe {
-  readonly about: string;
   /** The Debian packages on top of the base. If there are none, the image is the base. */
   readonly packages: readonly string[];
   readonly mainPackage?: ImageDefinition['mainPackage'] | undefined;
@@ -22,7 +21,6 @@ interface ImageRecipe {
  */
 export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
   [BASE_IMAGE]: {
-    about: 'the base of all other images, with network diagnostic tools',
     packages: [
       'bind9-dnsutils',
       'bridge-utils',
@@ -61,16 +59,9 @@ export const RECIPES: Readonly<Record<string, ImageRecipe>> = {
       'wget',
     ],
   },
-  [ENGINE_IMAGE]: {
-    about: 'the Node.js runtime for the engine in the embedded kernel',
-    packages: [],
-  },
-  ...Object.fromEntries(
-    Object.values(images).map(({ name, about, packages, mainPackage, hasOwnLockFile }) => [
-      name,
-      { about, packages, mainPackage, hasOwnLockFile },
-    ]),
-  ),
+  // The Node.js runtime for the engine in the embedded kernel.
+  [ENGINE_IMAGE]: { packages: [] },
+  ...Object.fromEntries(Object.values(images).map((image) => [image.name, image])),
 };
 
 /** A parsed name such as 'frr' or 'frr@trixie'. */
