@@ -69,9 +69,8 @@ export class UnpackedArchive implements Disposable {
     // In a separate session, the child receives each Ctrl-C exactly once, forwarded by this process.
     const child = spawn(program, args, { cwd: this.#root, env, detached: true, stdio: ['inherit', stdout, 'inherit'] });
     const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
-    const stopListening = interrupts.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
-    const exit = await once(child, 'exit').finally(stopListening);
-    const [code, signal] = exit as [number | null, string];
+    using _listener = interrupts.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
+    const [code, signal] = (await once(child, 'exit')) as [number | null, string];
     if (code !== null) return code;
     interrupts.signal.throwIfAborted();
     throw new ChaosError('cannot-run-here', `the archive's copy of chaos was killed by ${signal}`);

@@ -34,22 +34,17 @@ export class Scheduler {
 
   /** Waits for a slot. Returns undefined after an interrupt, or if no executor is left for this run. */
   async acquire(demand: RunDemand, excluded: ReadonlySet<Executor>, interrupts: Interrupts): Promise<Slot | undefined> {
-    let stopListening = (): void => undefined;
-    try {
-      return await new Promise<Slot | undefined>((settle) => {
-        const waiter = { demand, excluded, settle };
-        this.#waiting.add(waiter);
-        const cancel = (): void => {
-          if (this.#waiting.delete(waiter)) settle(undefined);
-          // All waiting runs of this caller must be cancelled before the next one can start.
-          queueMicrotask(() => this.startWaiting());
-        };
-        stopListening = interrupts.listen({ onFirstInterrupt: cancel, onSecondInterrupt: cancel });
-        this.startWaiting();
-      });
-    } finally {
-      stopListening();
-    }
+    const { promise, resolve: settle } = Promise.withResolvers<Slot | undefined>();
+    const waiter = { demand, excluded, settle };
+    this.#waiting.add(waiter);
+    const cancel = (): void => {
+      if (this.#waiting.delete(waiter)) settle(undefined);
+      // All waiting runs of this caller must be cancelled before the next one can start.
+      queueMicrotask(() => this.startWaiting());
+    };
+    using _listener = interrupts.listen({ onFirstInterrupt: cancel, onSecondInterrupt: cancel });
+    this.startWaiting();
+    return await promise;
   }
 
   /** Starts the waiting runs for which there is room. Call it when the capacity of an executor has grown. */

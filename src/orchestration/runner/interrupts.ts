@@ -23,15 +23,15 @@ export class Interrupts {
     return this.#abortController.signal;
   }
 
-  /** Adds a listener, and notifies it immediately of an earlier interrupt. Returns a function that removes it. */
-  listen(listener: InterruptListener): () => void {
+  /** Adds a listener until the result is disposed, and notifies it immediately of an earlier interrupt. */
+  listen(listener: InterruptListener): Disposable {
     this.#listeners.add(listener);
     if (this.#receivedSignal !== undefined) listener.onFirstInterrupt(this.#receivedSignal);
-    return () => this.#listeners.delete(listener);
+    return { [Symbol.dispose]: () => this.#listeners.delete(listener) };
   }
 
-  /** Passes on the interrupts of a parent. Returns a function that ends this. */
-  follow(parent: Interrupts): () => void {
+  /** Passes on the interrupts of a parent until the result is disposed. */
+  follow(parent: Interrupts): Disposable {
     const forward = (signal: InterruptSignal): void => this.interrupt(signal);
     return parent.listen({ onFirstInterrupt: forward, onSecondInterrupt: forward });
   }

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { basename, join } from 'node:path';
 import type { z } from 'zod';
 import { Batch } from '../batch/batch.ts';
@@ -95,7 +96,7 @@ export class TrialBatch implements AsyncDisposable {
   readonly #options: TrialBatchOptions;
   readonly #batch: Batch;
   readonly #interrupts = new Interrupts();
-  readonly #stopListening: () => void;
+  readonly #interruptListener: Disposable;
   readonly #active = new Set<Promise<unknown>>();
   /** The build that the executors use, by the images and the kernel that a run asks for. */
   readonly #builds = new Map<string, string>();
@@ -110,7 +111,7 @@ export class TrialBatch implements AsyncDisposable {
     this.#options = options;
     this.directory = options.directory;
     this.print = (line) => options.print(this.maskData(line));
-    this.#stopListening = this.#interrupts.follow(caller.interrupts);
+    this.#interruptListener = this.#interrupts.follow(caller.interrupts);
     this.#batch = new Batch({
       executors,
       caller: { ...caller, interrupts: this.#interrupts },
@@ -162,7 +163,7 @@ export class TrialBatch implements AsyncDisposable {
     if (this.#active.size > 0) this.#stopRuns();
     await Promise.allSettled(this.#active);
     await this.#batch.finish();
-    this.#stopListening();
+    this.#interruptListener[Symbol.dispose]();
   }
 
   async #runOrReuse<Result>(order: TrialOrder<Result>): Promise<Result> {
@@ -199,14 +200,9 @@ export class TrialBatch implements AsyncDisposable {
     const interrupts = new Interrupts();
     const stop = (): void => interrupts.interrupt('SIGTERM');
     if (signal.aborted) stop();
-    const stopForwarding = interrupts.follow(this.#interrupts);
-    signal.addEventListener('abort', stop);
-    try {
-      return await this.#batch.submit(request, { directory, caller: { ...this.#options.caller, interrupts } });
-    } finally {
-      signal.removeEventListener('abort', stop);
-      stopForwarding();
-    }
+    using _forwarding = interrupts.follow(this.#interrupts);
+    using _listener = signal.aborted ? undefined : addAbortListener(signal, stop);
+    return await this.#batch.submit(request, { directory, caller: { ...this.#options.caller, interrupts } });
   }
 
   #takeTurn<Value>({ isUrgent }: TrialOrder<unknown>, submit: () => Promise<Value>): Promise<Value> {

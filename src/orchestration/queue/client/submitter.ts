@@ -126,17 +126,13 @@ export class Submitter {
       const task = this.#tasks.get(number);
       if (task !== undefined) this.#board.removeJob(this.#getJobId(task)).catch(() => undefined);
     };
-    const stopListening = interrupts.listen({ onFirstInterrupt: withdraw, onSecondInterrupt: abandon });
-    try {
-      return await new Promise<Delivery>((resolve, reject) => {
-        const task = { number, submission, excluded, additions: 0, resolve, reject };
-        this.#tasks.set(number, task);
-        // After an error, the next synchronization adds the job.
-        this.#add(task).catch(() => undefined);
-      });
-    } finally {
-      stopListening();
-    }
+    using _listener = interrupts.listen({ onFirstInterrupt: withdraw, onSecondInterrupt: abandon });
+    return await new Promise<Delivery>((resolve, reject) => {
+      const task = { number, submission, excluded, additions: 0, resolve, reject };
+      this.#tasks.set(number, task);
+      // After an error, the next synchronization adds the job.
+      this.#add(task).catch(() => undefined);
+    });
   }
 
   async close(): Promise<void> {

@@ -71,7 +71,7 @@ export class LabHostConnection implements AsyncDisposable {
   /** Forwards interrupts over a channel, until the result is disposed. */
   forwardInterrupts(interrupts: Interrupts, channel: Pick<Channel<ControlCommand, unknown>, 'send'>): Disposable {
     let killTimer: NodeJS.Timeout | undefined;
-    const stopListening = interrupts.listen({
+    const listener = interrupts.listen({
       onFirstInterrupt: (signal) => channel.send(signal),
       onSecondInterrupt: (signal) => {
         channel.send(signal);
@@ -81,7 +81,7 @@ export class LabHostConnection implements AsyncDisposable {
     return {
       [Symbol.dispose]: () => {
         clearTimeout(killTimer);
-        stopListening();
+        listener[Symbol.dispose]();
       },
     };
   }

@@ -100,7 +100,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
     const jumpMs = clock.poll();
     if (jumpMs !== 0 && holds.cause !== 'end') hostLog.add({ type: 'clock-set', byMs: jumpMs });
   }, POLL_INTERVAL_MS);
-  const stopListening = interrupts.listen({
+  using _listener = interrupts.listen({
     // If the lab is only kept up after the run has ended, an interrupt just releases the lab.
     onFirstInterrupt: (signal) => (holds.cause === 'end' ? holds.release() : stopper.interrupt(signal)),
     onSecondInterrupt: (signal) => stopper.killNow(signal),
@@ -118,7 +118,6 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
   } finally {
     clearInterval(pollTimer);
     stopper.dispose();
-    stopListening();
   }
 }
 

@@ -31,7 +31,7 @@ async function superviseLab(directory: string, caller: Caller, onReady: () => vo
   const program = { module: 'experiment/engine/lab-main.js', stallAfterMs: Infinity };
   await using engine = await startEngine({ directory, run }, program, environment);
   const { sandbox } = engine;
-  const stopListening = stopOnInterrupt(sandbox, caller);
+  using _listener = stopOnInterrupt(sandbox, caller);
   const relay = run.kernel === 'embedded' ? new LabSocketRelay(sandbox) : undefined;
   const state = { ready: false };
   const markReady = (): void => {
@@ -49,7 +49,6 @@ async function superviseLab(directory: string, caller: Caller, onReady: () => vo
   });
   const exit = await sandbox.exited;
   for (const failure of (await engine.end()).failures) log(`cleanup failed: ${failure}`);
-  stopListening();
   const output = sandbox.getRecentOutput().trim();
   if (!state.ready && interrupts.receivedSignal === undefined) {
     throw new ChaosError('lab-failed', `the lab failed to start: ${output}`, {
@@ -64,18 +63,17 @@ async function superviseLab(directory: string, caller: Caller, onReady: () => vo
 }
 
 /** The first signal requests a stop with a grace period. The second one kills the lab. */
-function stopOnInterrupt(sandbox: Sandbox, { interrupts, log }: Caller): () => void {
-  let graceTimer: Disposable | undefined;
-  const stopListening = interrupts.listen({
-    onFirstInterrupt: () => {
-      log('stopping the lab (press Ctrl-C again to kill it)');
-      sandbox.send('interrupt');
-      graceTimer = setFairTimeout(sandbox.pid, SHUTDOWN_GRACE_MS, () => sandbox.kill());
-    },
-    onSecondInterrupt: () => sandbox.kill(),
-  });
-  return () => {
-    graceTimer?.[Symbol.dispose]();
-    stopListening();
-  };
+function stopOnInterrupt(sandbox: Sandbox, { interrupts, log }: Caller): Disposable {
+  const stack = new DisposableStack();
+  stack.use(
+    interrupts.listen({
+      onFirstInterrupt: () => {
+        log('stopping the lab (press Ctrl-C again to kill it)');
+        sandbox.send('interrupt');
+        stack.use(setFairTimeout(sandbox.pid, SHUTDOWN_GRACE_MS, () => sandbox.kill()));
+      },
+      onSecondInterrupt: () => sandbox.kill(),
+    }),
+  );
+  return stack;
 }
