@@ -4,7 +4,6 @@ import { generateCompletionScript, SHELLS } from '../completion/script.ts';
 /** Creates `chaos completion`. The command table is a parameter because the table imports this file. */
 export const createCompletionCommand = (commands: () => readonly CommandEntry[]): Command =>
   defineCommand({
-    name: 'completion',
     about: 'print a shell completion script',
     positionals: [{ name: 'shell', about: 'your shell', required: true, choices: SHELLS }],
     options: {},

@@ -1,9 +1,9 @@
 import type { LiveHistory } from '../../results/history/latest-results.ts';
 import { renderOpenMetrics } from '../../results/history/open-metrics.ts';
-import { replaceFile } from '../../orchestration/runner/history/history-file.ts';
 import { findHistory, toLiveHistory } from '../../orchestration/runner/history/read-history.ts';
 import { defineCommand } from '../command.ts';
 import { noRunsError, parseRunSelector, selectRuns } from '../../orchestration/runner/history/select-runs.ts';
+import { replaceFile } from '../../base/linux/fs/replace-file.ts';
 
 export const command = defineCommand({
   about: 'print the latest result of each scenario as OpenMetrics, for Prometheus and Grafana',

@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { computeLogChecksum } from '../../results/check/log/log-state.ts';
@@ -14,6 +14,7 @@ import { withDashboardLink } from './history/link-dashboard.ts';
 import { isRunDirectoryLocked, readRunFile } from './directory/run-directory.ts';
 import { findEventsFile, readEventsFile, type EventsFile } from './directory/read-log-file.ts';
 import { readRunSecrets } from './directory/read-run-secrets.ts';
+import { replaceFile } from '../../base/linux/fs/replace-file.ts';
 
 export interface EvaluateDirectoryOptions {
   /**
@@ -86,15 +87,8 @@ export function writeReports(directory: string, evaluated: EvaluatedRun): readon
   return Object.entries(renderers).map(([name, render]) => {
     const path = join(directory, name);
     const text = name === 'report.html' ? withDashboardLink(render(), directory) : render();
-    try {
-      if (dirname(name) !== '.') makeDirectory(dirname(path));
-      writeFileSync(`${path}.new`, text);
-      renameSync(`${path}.new`, path);
-      return path;
-    } catch (error) {
-      rmSync(`${path}.new`, { force: true });
-      // An error from an open file descriptor does not include the path.
-      throw error instanceof Error ? Object.assign(error, { path }) : error;
-    }
+    if (dirname(name) !== '.') makeDirectory(dirname(path));
+    replaceFile(path, text, { flush: false });
+    return path;
   });
 }

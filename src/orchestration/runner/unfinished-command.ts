@@ -10,8 +10,8 @@ import { writeFileWithPathInError } from '../../base/linux/fs/full-disk.ts';
 import { withdrawDashboard } from './history/dashboard-file.ts';
 import { withUnrecordedCommand } from '../../results/history/dashboard-html.ts';
 import type { UnrecordedCommands } from '../../results/history/latest-results.ts';
-import { replaceFile } from './history/history-file.ts';
 import { setUnfinishedMetric } from './history/write-metrics.ts';
+import { replaceFile } from '../../base/linux/fs/replace-file.ts';
 
 /** It has a line with the start time of each command. A command locks it while it runs. */
 const MARKER_FILE = '.unfinished-command';

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, realpathSync, renameSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
@@ -13,6 +13,7 @@ import {
   lockRunDirectory,
   OWNER_ONLY_MODE,
 } from '../runner/directory/run-directory.ts';
+import { replaceFile } from '../../base/linux/fs/replace-file.ts';
 
 /** The runs in progress. */
 const RUNS_DIRECTORY = '.runs';
@@ -59,7 +60,8 @@ export class ResultsDirectory implements Disposable {
     this.#lock = lockRunDirectory(this.path);
     if (marker !== undefined) appendFileSync(this.locate(marker), '', { mode: OWNER_ONLY_MODE.file });
     for (const entry of readdirSync(this.path)) {
-      if (entry === RUNS_DIRECTORY || resultPattern.test(entry.replace(/\.new$/u, ''))) removeTree(this.locate(entry));
+      if (entry === RUNS_DIRECTORY || resultPattern.test(entry.replace(/(?:\.\d+)?\.new$/u, '')))
+        removeTree(this.locate(entry));
     }
   }
 
@@ -89,14 +91,11 @@ export class ResultsDirectory implements Disposable {
 
   /** Replaces a file atomically. */
   write(name: string, text: string): void {
-    const temporary = this.locate(`${name}.new`);
-    try {
-      // A scenario can contain the passwords of its lab.
-      writeFileSync(temporary, text, name.endsWith('.yml') ? { mode: OWNER_ONLY_MODE.file } : {});
-      renameSync(temporary, this.locate(name));
-    } finally {
-      rmSync(temporary, { force: true });
-    }
+    // A scenario can contain the passwords of its lab.
+    replaceFile(this.locate(name), text, {
+      flush: false,
+      ...(name.endsWith('.yml') && { mode: OWNER_ONLY_MODE.file }),
+    });
   }
 
   /** Keeps the directory of a run that needs a closer look, under another name. */

@@ -7,7 +7,6 @@ import type { DecidedBatch } from '../../../orchestration/batch/decision/decide-
 import { listFinished, type FinishedOutcome } from '../../../orchestration/batch/decision/outcomes.ts';
 import { findReportPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { readStaticPageAssets } from '../../../orchestration/runner/evaluate-run-directory.ts';
-import { replaceFile } from '../../../orchestration/runner/history/history-file.ts';
 import { withDashboardLink } from '../../../orchestration/runner/history/link-dashboard.ts';
 import { describeProblems } from '../../../results/history/problem-page/problem-document.ts';
 import type { ExplainedProblem, RunLinker } from '../../../results/history/problem-page/problem-document.ts';
@@ -24,6 +23,7 @@ import type { Io } from '../../io.ts';
 import type { OutputSettings } from '../run-settings.ts';
 import { checkWritable } from './check-writable.ts';
 import { toRealPath } from './report-url.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 /** Checks that `--html FILE` is writable before the first run starts, and clears the page of an earlier command. */
 export function prepareProblemsPage({ html, junit, summary }: OutputSettings): void {

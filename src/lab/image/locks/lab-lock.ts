@@ -1,4 +1,4 @@
-import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { z } from 'zod';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { compareText } from '../../../base/collections/lists.ts';
@@ -14,6 +14,7 @@ import { architecture, type LockedPackage } from './package-lock.ts';
 import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
 import { USER_ERROR_MESSAGES } from '../../../input/scenario/schema/issue-messages.ts';
 import type { ImagePin } from '../../../model/topology/container/container-image.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 /** The locked images of a lab and the packages that it adds to its nodes, so that all its users get the same ones. */
 export interface LabLock {
@@ -155,7 +156,6 @@ export function writeLabLock(
   isRequired = false,
 ): void {
   if (file === undefined) return;
-  const temporary = `${file}.${process.pid}`;
   const subject = images === undefined ? 'package versions' : 'images';
   const content = {
     format: FORMAT,
@@ -163,11 +163,9 @@ export function writeLabLock(
     images: images && sortKeys(images),
   };
   try {
-    writeFileSync(temporary, `${JSON.stringify(content, null, 2)}\n`);
-    renameSync(temporary, file);
+    replaceFile(file, `${JSON.stringify(content, null, 2)}\n`);
     report(`locked the ${subject} in ${file}; commit it so that every machine uses the same versions`);
   } catch (error) {
-    if (exists(temporary)) rmSync(temporary);
     const failure = `cannot write ${file} (${errorCode(error) ?? errorMessage(error)})`;
     if (isRequired) throw new ChaosError('cannot-run-here', failure, { hint: 'copy the lab to a writable directory' });
     report(`${failure}, so the ${subject} are not locked`);

@@ -5,7 +5,6 @@ import { toSafeJson } from '../../../base/errors/chaos-error.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import type { Report } from '../../../results/report/report.ts';
 import { isRunDirectory, RUN_SUMMARY_FILE } from '../../runner/bound/bound-entries.ts';
-import { replaceFile } from '../../runner/history/history-file.ts';
 import { readHistory } from '../../runner/history/read-history.ts';
 import {
   acquireRunDirectory,
@@ -19,6 +18,7 @@ import type { FinishedOutcome, RunOutcome } from '../decision/outcomes.ts';
 import { formatCount } from '../../../base/text/format.ts';
 import type { Caller } from '../../runner/caller.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 interface Destination {
   readonly batchDirectory: string;
@@ -105,6 +105,6 @@ function copyRun({ directory: source, run }: FinishedOutcome, target: string, en
 function storeBatchTime(directory: string, report: Report, invokedAt: string): void {
   if (!isRunDirectory(directory)) return replaceFile(join(directory, RUN_SUMMARY_FILE), `${JSON.stringify(report)}\n`);
   const run = `${JSON.stringify({ ...readRunFile(directory), invokedAt, batchId: report.run.batchId }, null, 2)}\n`;
-  replaceFile(join(directory, 'run.json'), run, OWNER_ONLY_MODE.file);
+  replaceFile(join(directory, 'run.json'), run, { mode: OWNER_ONLY_MODE.file });
   replaceFile(join(directory, 'report.json'), toSafeJson(report));
 }

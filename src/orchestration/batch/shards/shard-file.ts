@@ -6,10 +6,10 @@ import { tryParseJson } from '../../../base/collections/try-parse-json.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { makeDirectory } from '../../../base/linux/fs/make-directory.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
-import { replaceFile } from '../../runner/history/history-file.ts';
 import { serializedErrorSchema, type SerializedError } from '../../runner/serialized-error.ts';
 import type { BatchResults, RunOutcome } from '../decision/outcomes.ts';
 import { getShardNumber, MAX_SHARDS, type Shard } from './shard.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 const SCHEMA = 'chaos.shard/1';
 const MAX_FILE_BYTES = 256 * 2 ** 20;

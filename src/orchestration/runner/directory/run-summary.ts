@@ -5,9 +5,9 @@ import { readTextFile } from '../../../base/linux/fs/text-file.ts';
 import { reportSchema } from '../../../results/report/report.schema.ts';
 import type { Report, StoredReport } from '../../../results/report/report.ts';
 import { RUN_SUMMARY_FILE } from '../bound/bound-entries.ts';
-import { replaceFile } from '../history/history-file.ts';
 import { acquireRunDirectory, findReportJson, prepareRunDirectory } from './run-directory.ts';
 import { upgradeReport } from '../../../results/report/upgrade-report.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 /** This limit is enough for any report, because reports do not contain the logs. */
 export const MAX_REPORT_BYTES = 256 * 2 ** 20;

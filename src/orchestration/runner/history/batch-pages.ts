@@ -1,5 +1,5 @@
 // Keeps the tables and gate pages of old batches consistent with the runs that `--keep` has left.
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { tryParseJson } from '../../../base/collections/try-parse-json.ts';
 import { attempt } from '../../../base/errors/catch-error.ts';
@@ -8,8 +8,8 @@ import { isFile } from '../../../base/linux/fs/read-or-default.ts';
 import { removeIfEmpty } from '../../../base/linux/fs/remove-tree.ts';
 import { listBatchFileNames } from '../../../results/report/batch/batch-files.ts';
 import type { RunTable } from '../../../results/report/batch/run-table.ts';
-import { replaceFile } from './history-file.ts';
 import { removeTemporaryFiles } from './leftovers.ts';
+import { editFile } from '../../../base/linux/fs/replace-file.ts';
 
 /**
  * Removes the pages of the scenarios that have no run left in a batch directory, and then the directory if it is empty.
@@ -53,12 +53,7 @@ export function markRemovedRuns(page: string): void {
   });
 }
 
+/** Keeps the modification time, because the dashboard shows when a page was written. */
 function edit(file: string, change: (content: string) => string): void {
-  if (!existsSync(file)) return;
-  const [content, { atime, mtime }] = [readFileSync(file, 'utf8'), statSync(file)];
-  const changed = change(content);
-  if (changed === content) return;
-  replaceFile(file, changed);
-  // The dashboard shows when a page was written.
-  utimesSync(file, atime, mtime);
+  if (existsSync(file)) editFile(file, change);
 }

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, readSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { openFile, withFile } from '../../../base/linux/fs/with-file.ts';
 import { join } from 'node:path';
 import { omitUndefined } from '../../../base/collections/omit-undefined.ts';
@@ -23,7 +23,6 @@ import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
 import { exists, isFile, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { tryLock } from '../../../base/linux/fs/file-lock.ts';
-import { writeFileWithPathInError } from '../../../base/linux/fs/full-disk.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import { resumeOptimizer } from '../../../base/linux/process/optimizer.ts';
 import { disablePretenuring, freezeYoungGeneration, limitHeapGrowth } from '../../../base/linux/process/heap-growth.ts';
@@ -39,6 +38,7 @@ import {
   type IndexContent,
 } from './history-index.ts';
 import { createSharer, type Sharer } from './share-fields.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 /** The record of a directory of runs. It has one line per run, which avoids opening thousands of reports. */
 export const HISTORY_FILE = 'history.ndjson';
@@ -153,10 +153,6 @@ let lastIndexed: { readonly stamp: string; readonly lines: HistoryLines } | unde
 const LARGE_HISTORY_BYTES = 50e6;
 const LARGE_HISTORY_HEAP_GROWTH_PERCENT = 15;
 
-function* concatenate<Item>(parts: readonly Iterable<Item>[]): Generator<Item, void> {
-  for (const part of parts) yield* part;
-}
-
 function parseLines(
   parts: readonly ReturnType<typeof readLines>[],
   index?: HistoryIndex,
@@ -188,7 +184,7 @@ function parseLines(
   let isChecked = false;
   const matches: typeof matchesSchema = (schema, value): value is never =>
     isChecked ? value !== undefined : matchesSchema(schema, value);
-  for (const { start, end, text } of concatenate(parts)) {
+  for (const { start, end, text } of parts.values().flatMap((part) => part)) {
     if (end > size) [lineNumber, size] = [lineNumber + 1, end];
     // This also removes a byte order mark.
     const line = text.trim();
@@ -468,18 +464,6 @@ function endsMidLine(path: string): boolean {
 
 export function replaceHistoryLines(directory: string, lines: readonly string[]): void {
   replaceFile(join(directory, HISTORY_FILE), lines.join(''));
-}
-
-/** Replaces a file atomically. Readers see either the old or the new content, even after a power failure. */
-export function replaceFile(path: string, text: string, mode = 0o666): void {
-  const temporary = `${path}.${process.pid}.new`;
-  try {
-    writeFileWithPathInError(temporary, text, { mode, flush: true });
-    renameSync(temporary, path);
-  } catch (error) {
-    rmSync(temporary, { force: true });
-    throw error instanceof Error ? Object.assign(error, { path }) : error;
-  }
 }
 
 const LOCK_TIMEOUT_MS = 10_000;

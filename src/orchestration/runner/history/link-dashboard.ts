@@ -1,10 +1,11 @@
-import { existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import type { ListedPage } from '../../../results/history/history-data.ts';
 import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { DASHBOARD_META_NAME, withDashboardPath } from '../../../results/report/html/dashboard-link.ts';
-import { HISTORY_FILE, replaceFile } from './history-file.ts';
+import { HISTORY_FILE } from './history-file.ts';
+import { editFile } from '../../../base/linux/fs/replace-file.ts';
 
 /** A dashboard lists runs up to this many levels below it. */
 const MAX_DEPTH = 5;
@@ -43,12 +44,8 @@ export function linkListedPages(root: string, pages: readonly ListedPage[]): voi
 
 function linkPage(file: string, root?: string): void {
   try {
-    const [html, { atime, mtime }] = [readFileSync(file, 'utf8'), statSync(file)];
-    const linkedHtml = withDashboardLink(html, dirname(file), root);
-    if (linkedHtml === html) return;
-    replaceFile(file, linkedHtml);
-    // The dashboard shows when a page was written.
-    utimesSync(file, atime, mtime);
+    // Keep the modification time, because the dashboard shows when a page was written.
+    editFile(file, (html) => withDashboardLink(html, dirname(file), root));
   } catch {
     // The page may have been removed, or the disk may be full. A page is complete without the link.
   }

@@ -15,7 +15,6 @@ import {
   serializeRun,
   lockHistory,
   readHistoryLines,
-  replaceFile,
   replaceHistoryLines,
   type HistoryLines,
   type HistoryRunLine,
@@ -24,6 +23,7 @@ import { readPageAssets } from '../evaluate-run-directory.ts';
 import { linkListedPages } from './link-dashboard.ts';
 import { findHistory, toLiveHistory, type FoundHistory } from './read-history.ts';
 import { writeMetrics } from './write-metrics.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 /**
  * Writes the dashboard of a directory of runs.

@@ -6,7 +6,7 @@ import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { UNFINISHED_METRIC } from '../../../results/history/open-metrics.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
-import { replaceFile } from './history-file.ts';
+import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
 
 /** The Prometheus textfile collector reads only files that end in .prom. */
 const METRICS_FILE = 'metrics.prom';
