@@ -18,7 +18,8 @@ export { readTopology, type ReadTopologyOptions } from './input/clab/read-topolo
 export type { Topology, TopologyLink, TopologyNode } from './model/topology/topology.ts';
 export { describePlan, makePlan, scenarioJsonSchema, type PlanOptions } from './api/planning.ts';
 export type { Plan } from './experiment/plan/plan.ts';
-export type { HostEvent, RunEvent } from './model/events/events.ts';
+export type { RunEvent } from './model/events/events.ts';
+export type { HostEvent } from './model/events/host-events.ts';
 export type { RunFile } from './experiment/run-file/run-file.ts';
 export { readEvents, readHostEvents } from './results/check/log/read-log.ts';
 export { evaluateRun } from './results/check/evaluate-run.ts';

@@ -1,6 +1,6 @@
-import { formatShellCommand } from '../results/report/format-values.ts';
 import { getOptionValues } from '../results/report/build-report.ts';
 import type { CommandSyntax } from './arguments.ts';
+import { formatShellCommand } from '../base/text/shlex.ts';
 
 const TOPOLOGY_OPTIONS = ['-t', '--topo', '--topology'];
 

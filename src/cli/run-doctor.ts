@@ -17,7 +17,6 @@ import {
   getImageBuildArguments,
 } from '../lab/drivers/containerlab/image-sets.ts';
 import { alignColumns } from '../results/report/columns.ts';
-import { formatShellCommand } from '../results/report/format-values.ts';
 import { findContainerImages } from '../orchestration/runner/docker/container-images.ts';
 import { checkCache, checkPrograms, checkChaosOnPath } from '../experiment/kernel/host/doctor-checks.ts';
 import { findProgram } from '../experiment/kernel/find-program.ts';
@@ -35,6 +34,7 @@ import {
 import { testNodeStartup } from '../orchestration/runner/images/node-trial.ts';
 import { checkDockerAvailability } from '../orchestration/runner/docker/docker-availability.ts';
 import { estimateLabSize, maxLabSize } from '../orchestration/runner/lab-size.ts';
+import { formatShellCommand } from '../base/text/shlex.ts';
 
 const CONTAINERLAB_DRIVER_FLAG = '--driver containerlab';
 

@@ -1,8 +1,9 @@
 import { parseExpression } from '../../src/input/scenario/expression/parse.ts';
 import type { PlannedCheck, PlannedMeasure, PlannedStep, PlannedWindow } from '../../src/experiment/plan/plan.ts';
-import type { HostEvent, RunEvent, RunEventBody, SignalType } from '../../src/model/events/events.ts';
+import type { RunEvent, RunEventBody, SignalType } from '../../src/model/events/events.ts';
 import type { RunFile } from '../../src/experiment/run-file/run-file.ts';
 import type { SignalValue } from '../../src/model/signal/expression.ts';
+import type { HostEvent } from '../../src/model/events/host-events.ts';
 
 /**
  * The files of a synthetic flaky-wan run, as input for reports. A small model simulates two VRRP routers whose link has

@@ -2,7 +2,10 @@
  * Number and text formatting shared by all reports. It ignores the locale, so that golden files match on every machine.
  */
 
-export { formatCount } from './format-count.ts';
+/** Formats a count with its noun: '1 episode', '6 episodes'. */
+export function formatCount(n: number, singular: string, plural = `${singular}s`): string {
+  return `${n} ${n === 1 ? singular : plural}`;
+}
 
 /** Formats a duration: '0 s', '850 µs', '12 ms', '4.25 s', '312 s'. */
 export function formatNs(ns: number): string {

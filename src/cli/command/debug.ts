@@ -1,4 +1,3 @@
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { toPrintableLine } from '../../results/report/paint.ts';
 import { checkNodeExists, chooseDefaultNode } from '../../orchestration/runner/debug/choose-node.ts';
 import { readDebugTarget, withPausedReplay } from '../../orchestration/runner/debug/debug-run.ts';
@@ -8,6 +7,7 @@ import { formatDebugSummary, formatDebugMoment } from '../debug-output.ts';
 import { execInNode } from '../lab/exec-in-node.ts';
 import { findRun } from '../open/find-report.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 export const command = defineCommand({
   about: 'replay a run up to a given time, and open a shell in a node with the faults still active',

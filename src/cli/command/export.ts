@@ -1,11 +1,11 @@
 import { basename, resolve } from 'node:path';
 import { exportRun } from '../../orchestration/archive/export-run.ts';
 import { formatArchiveSize } from '../../orchestration/archive/format.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { defineCommand } from '../command.ts';
 import { runArgument } from '../common-arguments.ts';
 import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 export const command = defineCommand({
   about: 'write a run and its kernel, engine and images to one archive, to replay it anywhere',

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { listDirectory } from '../../base/linux/fs/list-directory.ts';
 import { exists, readOrDefault } from '../../base/linux/fs/read-or-default.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import {
   listBundledScenarios,
   hasYamlExtension,
@@ -22,6 +21,7 @@ import { deriveNetworkTemplate } from '../init/network-template.ts';
 import { readLabWithFixes } from '../../orchestration/init/readable-lab.ts';
 import { STARTER_TEMPLATE } from '../../orchestration/init/starter.ts';
 import { writeTemplate, type InitTemplate } from '../../orchestration/init/template.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 export const command = defineCommand({
   about: 'write a first scenario for your lab, or copy a bundled example',

@@ -2,11 +2,11 @@ import { accessSync, constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { defineCommand } from '../command.ts';
 import { EXIT } from '../../orchestration/runner/exit-code.ts';
 import { openInBrowser } from '../open/browser.ts';
 import { describeRun, findPage } from '../open/find-report.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 export const command = defineCommand({
   about: 'open the report of the latest run, or of RUN, in your browser',

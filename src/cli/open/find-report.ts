@@ -5,7 +5,6 @@ import type { RunEntry } from '../../results/history/run-entry.ts';
 import { HUNT_PAGE_FILE } from '../../search/hunt/report/hunt-report.ts';
 import { exists, readOrDefault } from '../../base/linux/fs/read-or-default.ts';
 import { tableFileNames } from '../../results/report/batch/batch-files.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { REVIEW_PAGE_FILE } from '../../search/review/report/review-report.ts';
 import { holdsRun, isRunDirectory, isSummaryDirectory } from '../../orchestration/runner/bound/bound-entries.ts';
 import { findHistory } from '../../orchestration/runner/history/read-history.ts';
@@ -18,6 +17,7 @@ import {
 import { findDashboardAbove } from '../../orchestration/runner/history/link-dashboard.ts';
 import { toPrintableLine } from '../../results/report/paint.ts';
 import type { Io } from '../io.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 const REPORT_FILE = 'report.html';
 

@@ -4,7 +4,6 @@ import { replayArchive } from '../../orchestration/archive/replay-archive.ts';
 import { requireArchive } from '../../orchestration/archive/unpack.ts';
 import { UnpackedArchive } from '../../orchestration/archive/unpacked-archive.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { DEFAULT_REPORTS_DIRECTORY } from '../../orchestration/runner/directory/output-names.ts';
 import {
   createUniqueDirectory,
@@ -16,6 +15,7 @@ import type { Io } from '../io.ts';
 import { createCaller, ProcessSignals } from '../process-signals.ts';
 import { updateDashboard } from './output/update-dashboard.ts';
 import type { ProgressOptions } from './progress/progress.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 interface ArchiveReplayOptions extends ProgressOptions {
   readonly out?: string | undefined;

@@ -3,8 +3,8 @@ import type { PlannedCondition } from '../plan/plan.ts';
 import { describeAggregates } from '../../input/scenario/expression/describe-aggregates.ts';
 import { evaluate, getSignalPaths } from '../../input/scenario/expression/evaluate.ts';
 import { getWrittenSignalPaths } from '../../input/scenario/expression/operands.ts';
-import type { ConditionState } from '../../model/events/events.ts';
 import type { SignalBoard } from './signal-board.ts';
+import type { ConditionState } from '../../model/events/step-events.ts';
 
 /** Returns whether all conditions are true now. Unknown counts as false. */
 export function areAllConditionsTrue(conditions: readonly PlannedCondition[], board: SignalBoard): boolean {

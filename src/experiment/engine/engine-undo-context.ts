@@ -10,7 +10,7 @@ import { ExternalUndoContext } from '../../lab/undo/external-undo-context.ts';
 import { RestartTracker, type ExitedRestart } from '../../lab/undo/restart-tracker.ts';
 import type { NodeRef, UndoAction } from '../../lab/undo/undo-action.ts';
 import type { AbsentNode, EngineUndo, UndoNode, UndoContext } from '../../lab/undo/undo-context.ts';
-import { formatCount } from '../../base/text/format-count.ts';
+import { formatCount } from '../../base/text/format.ts';
 
 /** Executes undo actions inside the engine process, which has direct handles to the lab's nodes. */
 export class EngineUndoContext implements UndoContext, EngineUndo {

@@ -1,6 +1,5 @@
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import type { Problem, SourcePosition } from '../../base/errors/chaos-error.ts';
-import { formatCount } from '../../base/text/format-count.ts';
 import { isMap } from '../../base/collections/is-map.ts';
 import { suggestKey } from '../scenario/schema/foreign-keys.ts';
 import { readYaml } from '../scenario/yaml/yaml.ts';
@@ -17,6 +16,7 @@ import { substitute } from './text/substitute.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
 import { renderTemplate } from './text/template.ts';
 import type { TemplateValue } from './text/template-functions.ts';
+import { formatCount } from '../../base/text/format.ts';
 
 export type LabFileProblem = Omit<Problem, 'position'> & { readonly fix?: NodeFix };
 

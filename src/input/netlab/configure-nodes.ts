@@ -1,6 +1,5 @@
 import { dirname, join, resolve } from 'node:path';
 import { ChaosError, type Problem } from '../../base/errors/chaos-error.ts';
-import { formatCount } from '../../base/text/format-count.ts';
 import { FRR_CONFIG_PATH } from '../../model/service/daemons/frr-required-daemons.ts';
 import { isAtOrBelow } from '../../model/service/disks.ts';
 import { REMOVE_MANAGEMENT_ROUTE } from '../../model/topology/management-route.ts';
@@ -8,6 +7,7 @@ import type { Topology, TopologyBind, TopologyNode } from '../../model/topology/
 import { findDnsmasqCommand } from './dnsmasq.ts';
 import { readInventory, RECREATE_HINT, type FileReader, type NetlabHost } from './inventory.ts';
 import { readIsTcEnabled } from './source-files.ts';
+import { formatCount } from '../../base/text/format.ts';
 
 /** netlab binds at least one file of each node from this directory, which was `clab_files` in older releases. */
 const GENERATED_FILE = /\/(?:node|clab)_files\//;

@@ -6,7 +6,7 @@ import { toParamRejection, type ParamRejectionInput } from './rejection.ts';
 import type { YamlDocument, YamlPath } from './yaml/yaml.ts';
 import { isMap } from '../../base/collections/is-map.ts';
 import { didYouMean } from '../../base/text/suggest-name.ts';
-import { formatCount } from '../../base/text/format-count.ts';
+import { formatCount } from '../../base/text/format.ts';
 
 /** A problem, and the item of `each` in whose entry it is. */
 interface ItemProblem {

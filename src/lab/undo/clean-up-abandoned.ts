@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { errorMessage } from '../../base/errors/chaos-error.ts';
 import { writeAll } from '../../base/linux/fs/full-disk.ts';
 import { openOwnedFile } from '../../base/linux/fs/ownership.ts';
-import type { HostEvent } from '../../model/events/events.ts';
 import { removeActiveRun, type ActiveRun } from './active-runs.ts';
 import { endEngineSession } from './end-session.ts';
 import { replayJournal, type JournalReplayResult } from './replay-journal.ts';
+import type { HostEvent } from '../../model/events/host-events.ts';
 
 export const UNDO_JOURNAL_FILE = 'undo.ndjson';
 

@@ -36,10 +36,6 @@ import {
   databaseRequestEventSchema,
 } from './ledger-events.ts';
 
-export type { HostEvent, OutOfMemory } from './host-events.ts';
-export type { ConditionState, TargetResolvedEvent } from './step-events.ts';
-export type { FrameEvent, ProbeSecond, RequestFailed } from './wire-events.ts';
-
 const runPhaseSchema = z.enum(['set-up', 'ready', 'timeline', 'recovery', 'extended-recovery', 'settled', 'tear-down']);
 export type RunPhase = Stored<typeof runPhaseSchema>;
 

@@ -5,11 +5,11 @@ import { createPulledImageCheck } from '../../lab/image/known-images.ts';
 import { listUsableImages } from '../../lab/image/store/store.ts';
 import { suggestImage } from '../../input/clab/nodes/unknown-image.ts';
 import { groupLinksByNode, type Topology } from '../../model/topology/topology.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { readLab, readLabImages } from '../runner/read/read-lab.ts';
 import { findBuiltInImage } from '../../model/service/registry.ts';
 import { TRIAL_PLACE } from '../trials/trial-batch.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 /** The keys of a scenario's `lab`, besides `file`. */
 export interface LabKeys {

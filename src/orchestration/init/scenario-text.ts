@@ -1,8 +1,8 @@
 import { flow } from '../../input/scenario/write-scenario.ts';
 import { toLabId } from '../../lab/drivers/lab-id.ts';
 import type { Topology } from '../../model/topology/topology.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { SCHEMA_COMMENT } from './template.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 /** Returns the name of a lab's scenario and of its file. A lab's name allows more characters. */
 export function nameScenario(topology: Topology): { readonly name: string; readonly path: string } {

@@ -1,7 +1,6 @@
 import { catchError } from '../../base/errors/catch-error.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { SETUP_HINT_KEY } from '../../model/topology/topology.ts';
-import { formatShellCommand } from '../../results/report/format-values.ts';
 import { chooseCut, type TestedCut } from '../../search/review/first-scenario/choose-cut.ts';
 import { listAddresses } from '../../search/review/lab/endpoints.ts';
 import { surveyLab, type LabSurvey } from '../../search/review/lab/survey.ts';
@@ -14,6 +13,7 @@ import { formatCutScenario } from './cut-scenario.ts';
 import { readLabTopology, type ReadableLab } from './readable-lab.ts';
 import type { InitTemplate } from './template.ts';
 import type { ImageInstaller } from '../runner/images/install-images.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 /** The default seed of `chaos run`. */
 const SEED = 1;

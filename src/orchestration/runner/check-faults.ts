@@ -1,4 +1,3 @@
-import { formatCount } from '../../base/text/format-count.ts';
 import { unique } from '../../base/collections/lists.ts';
 import { ChaosError, type Problem } from '../../base/errors/chaos-error.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
@@ -15,6 +14,7 @@ import { createBoundFileReader } from './bound/bound-files.ts';
 import { getNodeImageDefinition } from '../../model/service/added-daemons.ts';
 import { getStartPlan } from '../../model/service/start-plan.ts';
 import { listDiskPaths } from '../../model/service/disks.ts';
+import { formatCount } from '../../base/text/format.ts';
 
 /** A fault that acts on nodes, with its step, its parameters and the names of its target nodes. */
 interface NodeFaultInStep {

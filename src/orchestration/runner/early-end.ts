@@ -1,8 +1,9 @@
 import { formatNs } from '../../base/text/format.ts';
 import { isExternalSignal } from '../../results/check/validity/unlogged-end.ts';
-import type { HostEvent, RunEvent } from '../../model/events/events.ts';
+import type { RunEvent } from '../../model/events/events.ts';
 import { findEventsFile, readEventsFile } from './directory/read-log-file.ts';
 import { hasChangedLog, readStoredHostEvents } from './replay/stored-run-changes.ts';
+import type { HostEvent } from '../../model/events/host-events.ts';
 
 /** The engine may record an event up to this long after the time at which it happened. */
 export const MAX_EVENT_DELAY_NS = 500e6;

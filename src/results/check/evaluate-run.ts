@@ -1,6 +1,6 @@
 import { sumBy } from '../../base/collections/lists.ts';
 import { inferMeasureDirection } from '../../experiment/plan/checks/measure-direction.ts';
-import type { HostEvent, RunEvent } from '../../model/events/events.ts';
+import type { RunEvent } from '../../model/events/events.ts';
 import type { RunFile } from '../../experiment/run-file/run-file.ts';
 import { evaluateAssertions } from './evaluators/assertions.ts';
 import { listSignalSources } from './bounds/signal-log.ts';
@@ -37,6 +37,7 @@ import type { PlannedProbe } from '../../experiment/plan/plan.ts';
 import { FLOW_SPREAD_KEY } from '../../plugins/probe/flows/flows.ts';
 import { withStepCauses } from './log/step-causes.ts';
 import { withWorseMoments } from './worst-case.ts';
+import type { HostEvent } from '../../model/events/host-events.ts';
 
 /** A probe collects its results for up to this long before it reports them. */
 const REPORT_PERIOD_NS = 1e9;

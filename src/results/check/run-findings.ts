@@ -1,6 +1,6 @@
 import { listPublishedPorts } from '../../model/topology/container/container-networks.ts';
 import { SETUP_HINT_KEY } from '../../model/topology/topology.ts';
-import type { ConditionState, RunEvent } from '../../model/events/events.ts';
+import type { RunEvent } from '../../model/events/events.ts';
 import type { RunFile } from '../../experiment/run-file/run-file.ts';
 import { selectEvents } from '../../model/events/select-events.ts';
 import { BUILT_IN_CHECKS } from '../../experiment/plan/checks/built-in-checks.ts';
@@ -15,6 +15,7 @@ import type { Cause, CheckResult, CleanupAxis, StepProblem, Verdict } from './re
 import { explainEarlyEnd, type RunTimes } from './log/run-times.ts';
 import { withAdvice } from './validity/advice.ts';
 import { findSetupFailures, suggestKernel, suggestMayFail } from './validity/setup-failures.ts';
+import type { ConditionState } from '../../model/events/step-events.ts';
 
 const UNSTEADY_CONDITIONS =
   "all conditions were true at the end, but not for as long as 'ready.hold'. On a lossy link, give the probe an 'ok' limit";

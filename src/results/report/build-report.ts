@@ -14,7 +14,6 @@ import { describeSelectedTargets } from './sections/selected-targets.ts';
 import { findLinkPitfalls } from '../../experiment/plan/link-pitfalls.ts';
 import { describeAttachedLab } from '../../experiment/plan/describe/describe-attached.ts';
 import type { LedgerStats } from '../../plugins/ledger/ledger-stats.ts';
-import type { HostEvent } from '../../model/events/events.ts';
 import type { RunFile, RunSources } from '../../experiment/run-file/run-file.ts';
 import { selectEvents } from '../../model/events/select-events.ts';
 import { selectAnswer } from './sections/answer.ts';
@@ -34,6 +33,7 @@ import type { PageLine } from './html/page-data.ts';
 import { REPORT_SCHEMA } from './report.schema.ts';
 import type { Report, ReportCheck, ReportFault, ReportReached, ReportRun, ReportSpan } from './report.ts';
 import { describeSignals } from './sections/signal-summary.ts';
+import type { HostEvent } from '../../model/events/host-events.ts';
 
 /** A quote is shortened after masking, because a secret that is cut off would not be recognized. */
 const MAX_QUOTE_CHARS = 500;

@@ -12,8 +12,6 @@ import {
 } from './bounded-value.ts';
 import type { ReportCheck, ReportMeasure, ReportRun, ReportSpan } from './report.ts';
 
-export { formatMeasure };
-
 /** Value formatting that all report formats share. */
 
 /** Converts nanoseconds to milliseconds, with nanosecond precision. */
@@ -166,8 +164,6 @@ export function formatRunSpeed({ durationMs, startupMs, wallMs }: ReportRun): st
 export function formatUtcTime(isoTime: string): string {
   return `${isoTime.slice(0, 16).replace('T', ' ')} UTC`;
 }
-
-export { formatShellCommand } from '../../base/text/shlex.ts';
 
 /** The words that follow a number of runs, as in '2 failed'. */
 export const OUTCOME_COUNT_LABELS = {

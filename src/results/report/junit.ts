@@ -5,9 +5,10 @@ import { explainUnusable } from '../check/is-usable.ts';
 import type { BatchCheck } from './batch/batch-checks.ts';
 import { escapeMarkup } from './escape-text.ts';
 import type { Report, ReportCheck } from './report.ts';
-import { formatShellCommand, formatMargin, formatViolationTimes } from './format-values.ts';
+import { formatMargin, formatViolationTimes } from './format-values.ts';
 import { sanitizeStrings } from './sanitize-strings.ts';
 import { formatChainLines } from './chain/format-chain.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 /** A run in a JUnit document: its report, or the reason why there is none. */
 export type JunitEntry =

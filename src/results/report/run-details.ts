@@ -26,7 +26,6 @@ import {
   formatMargin,
   formatMeasureCell,
   formatRunSpeed,
-  formatShellCommand,
   formatViolationTimes,
   OUTCOME_LABELS,
 } from './format-values.ts';
@@ -44,6 +43,7 @@ import {
 } from './sections/fault-measurements.ts';
 import type { TerminalOptions } from './terminal-summary.ts';
 import { formatEffectName, formatVerificationResult } from './verification-labels.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 export function renderTerminalDetails(report: Report, { color, reportPath }: TerminalOptions): string {
   const { run } = report;

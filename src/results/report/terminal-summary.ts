@@ -1,13 +1,7 @@
 import { joinFirst, unique } from '../../base/collections/lists.ts';
 import { isUsable } from '../check/is-usable.ts';
 import { formatCount, toSentence } from '../../base/text/format.ts';
-import {
-  formatShellCommand,
-  formatKernelAndClock,
-  formatValueWithLimit,
-  formatMs,
-  formatViolationTimes,
-} from './format-values.ts';
+import { formatKernelAndClock, formatValueWithLimit, formatMs, formatViolationTimes } from './format-values.ts';
 import { formatRunReached } from './format-reached.ts';
 import { formatPassReason, formatRunHeadline, hasSeveralLedgers, passesWithExpectedFailure } from './run-headline.ts';
 import { getLedgerSentences } from './format-ledger.ts';
@@ -32,6 +26,7 @@ import {
 import { renderTerminal } from './document/terminal.ts';
 import { describeWorstCase } from './format-worst-case.ts';
 import { createPaint } from './paint.ts';
+import { formatShellCommand } from '../../base/text/shlex.ts';
 
 export interface TerminalOptions {
   readonly color: boolean;

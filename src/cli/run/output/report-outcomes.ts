@@ -1,7 +1,6 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { toSafeJson } from '../../../base/errors/chaos-error.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { formatLabeledLine } from '../../../results/report/paint.ts';
 import { buildRunTable, type RunTable } from '../../../results/report/batch/run-table.ts';
 import type { Io } from '../../io.ts';
@@ -32,6 +31,7 @@ import { renderTerminal } from '../../../results/report/document/terminal.ts';
 import { renderRunTableCsv } from '../../../results/report/batch/run-table-csv.ts';
 import { describeRunTable } from '../../../results/report/batch/run-table-document.ts';
 import { openFile } from '../../../base/linux/fs/with-file.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** The limit of GitLab for one file. */
 const MAX_JUNIT_BYTES = 30e6;

@@ -2,9 +2,10 @@ import { withoutRepeatedProgram } from '../../../results/check/explain/format-fa
 import { formatAssertion, formatProgramExit } from '../../../model/events/format-events.ts';
 import { isLogOnlyEvent } from '../../../model/events/log-only-event.ts';
 import type { NodeInitExit } from '../../../model/events/lab-events.ts';
-import type { ConditionState, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import { formatLabTimestamp, formatElapsedMs } from '../../format-time.ts';
 import type { SignalEvent } from './unusual-signals.ts';
+import type { ConditionState } from '../../../model/events/step-events.ts';
 
 /** Describes an event in one line, without its time. Returns undefined for events that are not shown. */
 export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {

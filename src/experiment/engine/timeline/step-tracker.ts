@@ -4,7 +4,6 @@ import type { NodeChange, TimelineBoundary } from './boundaries.ts';
 import type { Plan, PlannedCondition, PlannedGuard, PlannedStep } from '../../plan/plan.ts';
 import { ConditionWatch } from './condition-watch.ts';
 import { areAllConditionsTrue, getConditionStates } from '../conditions.ts';
-import type { ConditionState } from '../../../model/events/events.ts';
 import {
   placeSteps,
   MIN_STEP_NS,
@@ -15,6 +14,7 @@ import {
 } from './place-steps.ts';
 import type { SignalBoard } from '../signal-board.ts';
 import { TargetResolver } from './target-resolver.ts';
+import type { ConditionState } from '../../../model/events/step-events.ts';
 
 interface WatchedConditions {
   readonly watch: ConditionWatch;

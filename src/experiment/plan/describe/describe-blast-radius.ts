@@ -3,7 +3,7 @@ import type { Topology } from '../../../model/topology/topology.ts';
 import type { BlastRadius, LinkEffect, AffectedDirection } from './blast-radius.ts';
 import type { DisconnectedGroup } from './reachability.ts';
 import { formatNodeDirection } from './describe-fault.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** Longer lists do not help the reader. */
 const MAX_NAMES = 6;

@@ -11,11 +11,11 @@ import { allKinds, type PluginKinds } from '../kinds.ts';
 import { printExpression } from '../../../input/scenario/expression/print.ts';
 import type { MeasureForm, Plan, PlannedCheck, PlannedReached, PlannedStep, WindowBoundary } from '../plan.ts';
 import { describeRoundTrips } from './round-trip.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import { isPercentile, parsePercentile, type PercentileForm } from '../../../input/scenario/percentile.ts';
 import { formatConditions } from '../conditions.ts';
 import { getLeadInMs } from '../lead-in.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** The label for each form of measure. The caller appends the time window or the point in time. */
 const MEASURE_LABELS: Readonly<Record<Exclude<MeasureForm, PercentileForm>, (text: string) => string>> = {

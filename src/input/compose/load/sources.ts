@@ -1,6 +1,6 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { ChaosError, type Problem, type SourcePosition } from '../../../base/errors/chaos-error.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 export type Variables = ReadonlyMap<string, string>;
 

@@ -1,9 +1,9 @@
 import { ChaosError, type Problem } from '../../../base/errors/chaos-error.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { IgnoredSetting, TopologyNode } from '../../../model/topology/topology.ts';
 import type { ComposeProject, ComposeService } from '../project.ts';
 import type { HostFiles } from './host-files.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** One container of a service. It becomes one node. */
 export interface ServiceReplica {

@@ -1,9 +1,8 @@
-import { formatCount } from '../../../base/text/format.ts';
+import { formatCount, formatMeasure } from '../../../base/text/format.ts';
 import type { Verdict } from '../../../results/check/result.ts';
 import type { PlannedDifference } from '../../../experiment/plan/plan.ts';
 import type { BaselineDifference } from '../../../results/report/baseline/baseline-comparison.ts';
 import { formatDifference, formatInterval } from '../../../results/report/baseline/format-baseline-comparison.ts';
-import { formatMeasure } from '../../../results/report/format-values.ts';
 import { DISPLAY_UNITS } from '../../../model/signal/format-signal-value.ts';
 import type { Quantity } from '../../../model/signal/quantity.ts';
 import type { CompareRelation } from '../../../input/scenario/schema/schema-compare.ts';

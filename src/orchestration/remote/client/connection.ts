@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
 import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
 import { distDirectory } from '../../../experiment/kernel/package-paths.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import type { Interrupts } from '../../runner/interrupts.ts';
 import type { RemoteCalls, ControlCommand } from '../calls.ts';
 import { ChannelMultiplexer, type Channel } from '../channel.ts';
 import { deserializeError, type SerializedError } from '../../runner/serialized-error.ts';
 import type { RelayEvent } from './client-relay-main.ts';
 import type { ConnectOptions } from './start-server.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** A second Ctrl-C means "stop now", so do not wait long for a host that has not received it. */
 const KILL_TIMEOUT_MS = 5000;

@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { connectTimeoutSeconds, type SshHop } from './hops.ts';
 import type { SshCommand } from './ssh-command.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** These override the user's configuration, which is written for interactive logins. */
 const FORCED_OPTIONS = [

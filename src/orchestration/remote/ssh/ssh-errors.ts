@@ -1,7 +1,7 @@
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import type { SshHop } from './hops.ts';
 import { getKnownHostsName } from './known-hosts.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 export function unreachableError(hop: SshHop, reason: string): ChaosError {
   return sshError(

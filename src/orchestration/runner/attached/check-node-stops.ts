@@ -1,6 +1,5 @@
 import { joinFirst, unique } from '../../../base/collections/lists.ts';
 import { ChaosError, errorMessage, type Problem } from '../../../base/errors/chaos-error.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import type { Plan, PlannedStep } from '../../../experiment/plan/plan.ts';
 import { listStoppedNodes } from '../../../experiment/plan/steps/fault-scope.ts';
 import { createMasker } from '../../../experiment/secrets/masker.ts';
@@ -11,6 +10,7 @@ import {
 import { createDockerClient } from '../../../lab/undo/docker.ts';
 import type { AttachedLab } from '../../../model/topology/topology.ts';
 import type { NodeStopParams } from '../../../plugins/fault/node-stop/node-stop.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 const MAX_SHOWN_ITEMS = 5;
 

@@ -2,9 +2,9 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, fstatSync, ftruncateSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDiskFull } from '../../../base/linux/fs/full-disk.ts';
-import type { HostEvent } from '../../../model/events/events.ts';
 import { OWNER_ONLY_MODE, RESERVE_FILE } from './run-directory.ts';
 import { openFile } from '../../../base/linux/fs/with-file.ts';
+import type { HostEvent } from '../../../model/events/host-events.ts';
 
 type OmitWallTime<E> = E extends unknown ? Omit<E, 'wall'> : never;
 export type NewHostEvent = OmitWallTime<HostEvent>;

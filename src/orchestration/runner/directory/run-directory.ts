@@ -20,11 +20,11 @@ import { describeFileOwner } from '../../../base/linux/fs/ownership.ts';
 import { removeIfEmpty, removeTree } from '../../../base/linux/fs/remove-tree.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { ActiveRunRegistry } from '../../../lab/undo/active-runs.ts';
 import { DEFAULT_REPORTS_DIRECTORY } from './output-names.ts';
 import { ARCHIVE_ROOT, detectArchiveEncoding } from './archive-signature.ts';
 import { isSummaryDirectory, RUN_SUMMARY_FILE } from '../bound/bound-entries.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /**
  * The size limit for run.json. Its plan contains the resolved lab and trace data, which are many times larger than

@@ -1,7 +1,7 @@
 import { unique } from '../../../base/collections/lists.ts';
 import { readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
-import type { OutOfMemory } from '../../../model/events/events.ts';
 import type { SandboxEnd } from './supervise-sandbox.ts';
+import type { OutOfMemory } from '../../../model/events/host-events.ts';
 
 /** Returns the number of OOM kills on this machine, including those in cgroups. See vmstat in proc(5). */
 export function readOomKillCount(): number {

@@ -19,7 +19,6 @@ import type { EntryMeasure, RunEntry } from '../../../results/history/run-entry.
 import { withFileErrors } from '../../../base/linux/fs/file-error.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { upgradeBatchCheck } from '../../../results/report/batch/old-gate-reason.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { readFileStart } from '../../../base/linux/fs/read-file-start.ts';
 import { exists, isFile, readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { tryLock } from '../../../base/linux/fs/file-lock.ts';
@@ -39,6 +38,7 @@ import {
 } from './history-index.ts';
 import { createSharer, type Sharer } from './share-fields.ts';
 import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** The record of a directory of runs. It has one line per run, which avoids opening thousands of reports. */
 export const HISTORY_FILE = 'history.ndjson';

@@ -18,7 +18,6 @@ import { withFileErrors } from '../../../base/linux/fs/file-error.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
 import { GATE_PAGE_PATTERN } from '../../../results/report/batch/batch-files.ts';
 import { getParamsChecksum } from '../../../results/report/build-report.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { listDefinitions } from '../../../results/report/sections/definitions.ts';
 import { upgradeReport } from '../../../results/report/upgrade-report.ts';
 import { REPORT_SCHEMA } from '../../../results/report/report.schema.ts';
@@ -38,6 +37,7 @@ import { isIndexValid, RECENT_RESULTS, updateIndex, type RecentResults } from '.
 import { readUnrecordedCommands } from '../unfinished-command.ts';
 import { readListedPages } from './listed-pages.ts';
 import { createEntrySharer } from './share-fields.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** Enough for reports/<batch>/previous/<run>, plus a level for users who group their runs. */
 const MAX_DEPTH = 5;

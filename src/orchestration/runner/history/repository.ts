@@ -8,9 +8,9 @@ import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
 import { shortChecksum } from '../../../base/linux/hash/short-checksum.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { HISTORY_FILE } from './history-file.ts';
 import { replaceFile } from '../../../base/linux/fs/replace-file.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** Each line has the kind of an ID and its checksum, because the address of a remote can be private. */
 const OWNER_FILE = '.repository';

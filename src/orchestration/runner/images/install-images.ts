@@ -17,7 +17,6 @@ import { listUsableImages } from '../../../lab/image/store/store.ts';
 import type { ImagePin } from '../../../model/topology/container/container-image.ts';
 import { formatShellCommand } from '../../../base/text/shlex.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import { normalizeImageReference } from '../../../model/service/image-reference.ts';
 import type { LoadedLab } from '../read/loaded-lab.ts';
 import {
@@ -28,6 +27,7 @@ import {
   listSourcedNodes,
   type SourcedNode,
 } from './pin-images.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** Reads a lab after its missing images are installed and locked. A plan depends on the volumes of the images. */
 export type ImageInstaller = (read: () => LoadedLab) => Promise<LoadedLab>;

@@ -6,10 +6,10 @@ import { createGunzip } from 'node:zlib';
 import { errorCode } from '../../../base/errors/chaos-error.ts';
 import { readHostEvents } from '../../../results/check/log/read-log.ts';
 import { readTextOrEmpty } from '../../../base/linux/fs/read-or-default.ts';
-import type { HostEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { findEventsFile, isCompressed } from '../directory/read-log-file.ts';
 import { hashRunSources } from '../directory/run-sources.ts';
+import type { HostEvent } from '../../../model/events/host-events.ts';
 
 /**
  * Checks whether a stored run was modified after it ended. Describes the first part that differs from its recorded

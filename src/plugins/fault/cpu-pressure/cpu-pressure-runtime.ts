@@ -6,8 +6,8 @@ import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { findProcessTrees } from '../node/process-runtime.ts';
 import { verifySameBoot } from '../node/verify-same-boot-runtime.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import { ThrottledProcesses } from './throttled-processes-runtime.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** Simulates a CPU quota by repeatedly freezing and thawing the target processes. */
 export const injectCpuPressure: InjectNodeFault = injectInEachNode(async (node, context) => {

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { maxOf, minOf } from '../../../base/collections/lists.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import { formatDuration, formatQuantity } from '../../../input/scenario/units.ts';
 import type { Dimension } from '../../../model/signal/quantity.ts';
 import type { Impairment } from '../../../model/desired-state/desired-effect.ts';
 import type { FaultSpan } from '../fault.ts';
 import { textOrMap } from '../wire/text-or-map.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** One row of a trace. It applies from `atNs`, relative to the start of the trace, until the next row. */
 export interface TraceRow {

@@ -6,7 +6,7 @@ import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import { freezeProcesses } from '../node/freezer-runtime.ts';
 import { holdRestarts } from '../node/hold-restarts-runtime.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /**
  * Freezes all processes of each target node. The engine separately drops all frames on the node's links (see

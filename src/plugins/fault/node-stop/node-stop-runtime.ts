@@ -2,11 +2,11 @@ import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { Ext4Volume } from '../../../base/linux/block/ext4-volume.ts';
 import type { NodeDisk, StartedNode } from '../../../lab/drivers/lab.ts';
 import { processesInNetns, processesInNode, sendSignal } from '../../../base/linux/process/processes.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import { formatSize } from '../../../input/scenario/units.ts';
 import type { InjectNodeFault, NodeFaultContext } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import type { NodeStopParams } from './node-stop.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** Powers off each target node, and powers it on again when the fault ends. */
 export const injectNodeStop: InjectNodeFault = (context) => {

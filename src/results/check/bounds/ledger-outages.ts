@@ -6,7 +6,6 @@ import { maxOf, minOf, sumBy, unique } from '../../../base/collections/lists.ts'
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { ReportedValue } from '../../../input/scenario/expression/incomplete-value.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
-import type { ProbeSecond } from '../../../model/events/events.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
 import type { LedgerRequestEvent } from '../../../plugins/ledger/ledger-log.ts';
 import { instancePath } from '../../../plugins/observe/signal-path.ts';
@@ -17,6 +16,7 @@ import { listOverlapping, longestNs, subtract, totalNs, uniteSpans } from '../ti
 import { readEpisodes } from './episodes.ts';
 import { listWaits, withOutages } from './outages.ts';
 import { getSignalTiming, withHistories, type SignalLog, type Wait } from './signal-log.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 /**
  * Returns the log in which the `outage` signal of each client follows from its requests, and in which a ledger has the

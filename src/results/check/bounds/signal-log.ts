@@ -1,8 +1,8 @@
 import { maxOf } from '../../../base/collections/lists.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-import type { ProbeSecond, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import type { Computation } from '../../../model/events/host-events.ts';
-import type { ProbeWait } from '../../../model/events/wire-events.ts';
+import type { ProbeSecond, ProbeWait } from '../../../model/events/wire-events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import { isAverageKind, summarizesRequests, type TimingKind } from '../../../model/signal/signal-timing.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';

@@ -1,12 +1,12 @@
 /** The per-second signals of a probe that is configured to send at most once a second describe single requests. */
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
-import type { ProbeSecond } from '../../../model/events/events.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
 import { decodeRequests, getLatencyNs, listExtraRequests } from '../log/probe-log.ts';
 import { getSignalFlow, listLoggedValues, type SignalHistory } from '../log/signal-history.ts';
 import { summarizeRegularRequests } from './averages.ts';
 import { getSignalTiming, type SignalLog } from './signal-log.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 type DatedValue = readonly [number, SignalValue];
 

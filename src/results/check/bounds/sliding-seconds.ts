@@ -1,12 +1,12 @@
 import { maxOf, minOf } from '../../../base/collections/lists.ts';
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-import type { ProbeSecond } from '../../../model/events/events.ts';
 import { decodeDelays } from '../../../plugins/probe/packets/delay-samples.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
 import { getLatencyNs, listSeconds } from '../log/probe-log.ts';
 import { toBriefChanges, type SignalChange } from './assumptions.ts';
 import { getSignalTiming, type SignalLog } from './signal-log.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 /**
  * A probe reports fixed seconds, whose phase is arbitrary. A second that spans two of them can have a higher or lower

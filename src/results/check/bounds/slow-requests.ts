@@ -2,7 +2,6 @@
 import { maxOf, sumBy } from '../../../base/collections/lists.ts';
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-import type { ProbeSecond } from '../../../model/events/events.ts';
 import { delayErrorNs } from '../../../plugins/probe/packets/delay-samples.ts';
 import { isTimeoutProblem } from '../../../plugins/probe/requests/failure.ts';
 import { isLatency } from '../../../model/signal/signal-timing.ts';
@@ -25,6 +24,7 @@ import { toExactChange, type SignalChange } from './assumptions.ts';
 import { splitEarlierTerms } from './earlier-terms.ts';
 import { replacePeriods, type Replacement } from './replace-periods.ts';
 import { getSignalTiming, isRequestResult, type Flow, type SignalLog } from './signal-log.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 /** The numbers of requests without a response in time. */
 export interface Unanswered {

@@ -5,7 +5,6 @@ import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { isIncomplete } from '../../../input/scenario/expression/incomplete-value.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
-import type { ProbeSecond } from '../../../model/events/events.ts';
 import type { Computation } from '../../../model/events/host-events.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
 import { delayErrorNs, encodeDelays } from '../../../plugins/probe/packets/delay-samples.ts';
@@ -21,6 +20,7 @@ import {
 import { listOverlapping, overlapsAny, totalNs, uniteSpans } from '../time-spans.ts';
 import { getLongestBacklogNs, listBacklogs, selectComputations } from './missed-computation.ts';
 import { getSignalTiming, withHistories, type Flow } from './signal-log.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 interface SlowerFlow {
   readonly seconds: readonly ProbeSecond[];

@@ -1,5 +1,5 @@
-import type { ConditionState } from '../../../model/events/events.ts';
 import { formatSignalValue } from '../../../model/signal/format-signal-value.ts';
+import type { ConditionState } from '../../../model/events/step-events.ts';
 
 /**
  * Formats an unmet condition with the values of its signals, for example 'gw.masters == 1 is false (gw.masters = 2)'.

@@ -1,7 +1,6 @@
 import { unique } from '../../../base/collections/lists.ts';
 import type { PlannedCheck } from '../../../experiment/plan/plan.ts';
 import { formatRequestFailure, isInconclusiveProblem } from '../../../plugins/probe/requests/failure.ts';
-import type { RequestFailed } from '../../../model/events/events.ts';
 import type { Expression } from '../../../model/signal/expression.ts';
 import { getSignalPaths } from '../../../input/scenario/expression/evaluate.ts';
 import { getSignalTiming } from '../bounds/signal-log.ts';
@@ -9,6 +8,7 @@ import type { CheckContext, CheckFinding } from '../check-context.ts';
 import { getSignalFlow, getSignalValueAt } from '../log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { findDecisiveViolation } from './decisive-violation.ts';
+import type { RequestFailed } from '../../../model/events/wire-events.ts';
 
 /** Adds the exit codes and output of failed probe requests to the notes of a check that did not pass. */
 export function withRequestFailures(check: PlannedCheck, finding: CheckFinding, context: CheckContext): CheckFinding {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { HostEvent } from '../../../model/events/events.ts';
 import type { PromisedRecord, RunFile } from '../../../experiment/run-file/run-file.ts';
 import type { ParsedLog } from './read-log.ts';
+import type { HostEvent } from '../../../model/events/host-events.ts';
 
 /** The integrity of a run's two log files: events.ndjson (lab events) and host.ndjson (events on the host). */
 export interface LogState {

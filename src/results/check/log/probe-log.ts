@@ -5,8 +5,8 @@ import type { LedgerRequestEvent } from '../../../plugins/ledger/ledger-log.ts';
 import { decodeDelays, type DelaySample } from '../../../plugins/probe/packets/delay-samples.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
 import type { DatabaseProblemEvent } from '../../../model/events/ledger-events.ts';
-import type { ProbeSecond, RequestFailed, RunEvent } from '../../../model/events/events.ts';
-import type { ProbeWait } from '../../../model/events/wire-events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
+import type { ProbeSecond, ProbeWait, RequestFailed } from '../../../model/events/wire-events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 
 /** The one-second result buckets and the request failures of all probes, keyed by probe name and in time order. */

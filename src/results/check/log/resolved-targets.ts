@@ -3,9 +3,10 @@ import { faultKinds } from '../../../plugins/fault/registry.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import { describeAction, describeFault } from '../../../experiment/plan/describe/describe-fault.ts';
 import type { PlannedStep } from '../../../experiment/plan/plan.ts';
-import type { RunEvent, TargetResolvedEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
+import type { TargetResolvedEvent } from '../../../model/events/step-events.ts';
 
 /**
  * Returns the run with the actual fault targets in its plan. Some faults select their target at run time from a signal,

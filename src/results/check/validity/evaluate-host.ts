@@ -1,4 +1,4 @@
-import type { HostEvent, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import { findMostDelayedBoundary, type ScheduleDelay } from '../log/step-timing.ts';
@@ -7,6 +7,7 @@ import type { Cause, CheckResult, CleanupAxis, HostAxis } from '../result.ts';
 import { formatOutOfMemory } from './unlogged-end.ts';
 import { formatCount, formatNs, formatList } from '../../../base/text/format.ts';
 import { faultKinds } from '../../../plugins/fault/registry.ts';
+import type { HostEvent } from '../../../model/events/host-events.ts';
 
 /**
  * How long after its end a storm can still be blamed for a delay. The same applies to a flood of control frames that

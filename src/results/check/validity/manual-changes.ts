@@ -10,11 +10,11 @@ import type {
   PlannedWindow,
   WindowBoundary,
 } from '../../../experiment/plan/plan.ts';
-import type { HostEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { findEarlierValues } from '../../../input/scenario/expression/operands.ts';
 import type { CheckResult, MeasureResult } from '../result.ts';
 import { formatList } from '../../../base/text/format.ts';
+import type { HostEvent } from '../../../model/events/host-events.ts';
 
 /** The shells, commands and pauses with which a user intervened in a run. */
 export interface ManualChanges {

@@ -1,8 +1,9 @@
 import { appendTo } from '../../../base/collections/maps.ts';
-import type { HostEvent, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import { runDeclaresRecord, type LogState } from '../log/log-state.ts';
+import type { HostEvent } from '../../../model/events/host-events.ts';
 
 interface EvidenceInput {
   readonly run: RunFile;

@@ -1,6 +1,7 @@
-import type { HostEvent, OutOfMemory, RunEndReason } from '../../../model/events/events.ts';
+import type { RunEndReason } from '../../../model/events/events.ts';
 import { computeLogChecksum, type LogState } from '../log/log-state.ts';
 import { formatList, formatNs } from '../../../base/text/format.ts';
+import type { HostEvent, OutOfMemory } from '../../../model/events/host-events.ts';
 
 /** How a run ended if its engine did not log the end. */
 export interface UnloggedEnd {

@@ -1,11 +1,11 @@
 import { mean } from 'simple-statistics';
-import { formatCount, formatList, formatPercent } from '../../../base/text/format.ts';
+import { formatCount, formatList, formatMeasure, formatPercent } from '../../../base/text/format.ts';
 import { maxOf } from '../../../base/collections/lists.ts';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { formatDifference } from '../../report/baseline/format-baseline-comparison.ts';
 import { aggregateBounded, formatBoundedValue, formatBoundSign, type ValueRange } from '../../report/bounded-value.ts';
 import { list, section, type Block } from '../../report/document/document.ts';
-import { formatMeasure, OUTCOME_COUNT_LABELS } from '../../report/format-values.ts';
+import { OUTCOME_COUNT_LABELS } from '../../report/format-values.ts';
 import { classifyMeasure, isOrdered } from './compare-measures.ts';
 import {
   formatScenarioName,

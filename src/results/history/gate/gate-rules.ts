@@ -1,6 +1,5 @@
 import { mean } from 'simple-statistics';
-import { formatCount, formatList, formatPercent } from '../../../base/text/format.ts';
-import { formatMeasure } from '../../report/format-values.ts';
+import { formatCount, formatList, formatMeasure, formatPercent } from '../../../base/text/format.ts';
 import { TIMELINE } from '../../report/sections/definitions.ts';
 import { getNewestBatchRuns } from '../batches.ts';
 import { findEdits, listStricterChecks } from '../compare/changed-definitions.ts';

@@ -1,8 +1,7 @@
 /** The baseline of one check or measure, and the effect of a later batch on it. */
 import { mean, sampleVariance } from 'simple-statistics';
-import { formatList } from '../../../base/text/format.ts';
+import { formatList, formatMeasure } from '../../../base/text/format.ts';
 import { maxOf } from '../../../base/collections/lists.ts';
-import { formatMeasure } from '../../report/format-values.ts';
 import { listObservationEdits, listReducedSettings, listUntriedSettings } from '../compare/changed-definitions.ts';
 import { isWorseByBounds } from '../compare/compare-bounds.ts';
 import { getResolution } from '../compare/compare-measures.ts';

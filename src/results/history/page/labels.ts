@@ -1,5 +1,4 @@
-import { toSentence } from '../../../base/text/format.ts';
-import { formatMeasure } from '../../report/format-values.ts';
+import { formatMeasure, toSentence } from '../../../base/text/format.ts';
 import type { DashboardCellState } from '../board.ts';
 import type { PackedCheck } from '../packed-history.ts';
 import { dashboard } from './data.ts';

@@ -1,9 +1,9 @@
 import type { CompareRelation } from '../../../input/scenario/schema/schema-compare.ts';
 import type { BatchCheck } from '../batch/batch-checks.ts';
 import { formatBoundedValue } from '../bounded-value.ts';
-import { formatMeasure } from '../format-values.ts';
 import type { BaselineCheck, BaselineComparison, BaselineDifference, BaselineSample } from './baseline-comparison.ts';
 import { group, paragraph, table, type Block } from '../document/document.ts';
+import { formatMeasure } from '../../../base/text/format.ts';
 
 const RELATION_LABELS: Readonly<Record<CompareRelation, string>> = {
   lower: 'lower than',

@@ -9,13 +9,14 @@ import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { formatDecimal } from '../../../base/text/format.ts';
 import { maxOf, minOf, sum, unique } from '../../../base/collections/lists.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
-import type { ProbeSecond, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import { getSignalDisplayUnit } from '../sections/signal-summary.ts';
 import { getReferencedSignals } from './lanes.ts';
 import type { PagePlot, PageSeries } from './page-data.ts';
 import { getDelayIntervals, getFlowLossIntervals, getLossIntervals } from './probe-intervals.ts';
 import { createRowLabeler } from './row-labels.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 /** A longer series is downsampled to the mean, minimum and maximum of adjacent points. */
 const MAX_POINTS = 2400;

@@ -1,7 +1,7 @@
 import { maxOf, minOf, sumBy } from '../../../base/collections/lists.ts';
 import { findLastChangeIndex, listLoggedValues, type SignalHistory } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
-import type { ProbeSecond } from '../../../model/events/events.ts';
+import type { ProbeSecond } from '../../../model/events/wire-events.ts';
 
 /** A one-second bucket of probe results, or a part of it if the bucket is split where a fault starts or ends. */
 interface ProbeInterval<T> extends TimeSpan {

@@ -1,5 +1,5 @@
 import type { RunResult } from '../../check/result.ts';
-import { formatNs, formatDecimal } from '../../../base/text/format.ts';
+import { formatDecimal, formatMeasure, formatNs } from '../../../base/text/format.ts';
 import { decideLimit } from '../../check/limit.ts';
 import { toEstimate } from '../../check/measures/measure-bounds.ts';
 import { toMeasurePath } from '../../../experiment/plan/checks/answers.ts';
@@ -7,7 +7,6 @@ import type { Plan, PlannedAnswer } from '../../../experiment/plan/plan.ts';
 import { evaluate } from '../../../input/scenario/expression/evaluate.ts';
 import { DISPLAY_UNITS } from '../../../model/signal/format-signal-value.ts';
 import { formatBoundedValue, getRange, isLowerBound } from '../bounded-value.ts';
-import { formatMeasure } from '../format-values.ts';
 
 type AnswerMeasure = RunResult['measures'][number];
 type MeasuresByPath = ReadonlyMap<string, AnswerMeasure>;

@@ -5,10 +5,11 @@ import { concat, maxOf, minOf } from '../../../base/collections/lists.ts';
 import { appendTo, getOrCreate } from '../../../base/collections/maps.ts';
 import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
 import type { LinkProperties, Topology, TopologyLink } from '../../../model/topology/topology.ts';
-import type { FrameEvent, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import type { Plan, PlannedStep } from '../../../experiment/plan/plan.ts';
 import { IdenticalFrames, MAX_TRANSIT_NS, MAX_UNDELAYED_TRANSIT_NS, type DelayRange } from './identical-frames.ts';
+import type { FrameEvent } from '../../../model/events/wire-events.ts';
 
 /**
  * The passage of a control-plane frame, such as a BGP or VRRP packet, over one link. It has the time at which the frame

@@ -1,6 +1,6 @@
 import { maxOf, unique } from '../../../base/collections/lists.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
-import type { ConditionState, RunEvent } from '../../../model/events/events.ts';
+import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import type { DiagramSignal } from '../../../plugins/observe/diagram-signals.ts';
 import { getSignalOwner } from '../../check/log/signal-history.ts';
@@ -9,6 +9,7 @@ import { toMs } from '../format-values.ts';
 import { collectOverlayDefinitions } from '../html/network/signal-overlays.ts';
 import type { PageLine } from '../html/page-data.ts';
 import type { Report } from '../report.ts';
+import type { ConditionState } from '../../../model/events/step-events.ts';
 
 const MAX_LOG_LINES = 4;
 const PROBLEM_WORD =

@@ -12,7 +12,7 @@ import {
 } from '../../../results/report/document/document.ts';
 import type { Block, DocumentItem, Restricted } from '../../../results/report/document/document.ts';
 import type { PageDocument } from '../../../results/report/document/html.ts';
-import { formatShellCommand, formatUtcTime } from '../../../results/report/format-values.ts';
+import { formatUtcTime } from '../../../results/report/format-values.ts';
 import { HUNT_PAGE_FILE, type HuntReport, type ReportExample, type ReportFinding } from './hunt-report.ts';
 import {
   describeAccepted,
@@ -22,6 +22,7 @@ import {
   describeSchedules,
   listUntested,
 } from './sentences.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /** A terminal shows the start of each list. The HTML page has all entries. */
 const MAX_LISTED = 5;

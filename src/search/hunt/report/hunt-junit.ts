@@ -1,10 +1,10 @@
 import { toSentence } from '../../../base/text/format.ts';
 import { unique } from '../../../base/collections/lists.ts';
 import { formatChainLines } from '../../../results/report/chain/format-chain.ts';
-import { formatShellCommand } from '../../../results/report/format-values.ts';
 import { renderJunit, type PlainJunitCase } from '../../../results/report/junit.ts';
 import { HUNT_PAGE_FILE, type HuntReport, type ReportFinding, type ReportGoal } from './hunt-report.ts';
 import { describeAccepted, describeCoverage, describeFinding, describeGoal, describeSchedules } from './sentences.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 /**
  * Renders a hunt as JUnit XML. There is one case per check instead of one per finding, so that the names stay the same

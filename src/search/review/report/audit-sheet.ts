@@ -11,11 +11,12 @@ import {
   table,
 } from '../../../results/report/document/document.ts';
 import type { Block, Figure, Inline, Status } from '../../../results/report/document/document.ts';
-import { formatMs, formatShellCommand } from '../../../results/report/format-values.ts';
+import { formatMs } from '../../../results/report/format-values.ts';
 import { FAILURE_KINDS, type FailureKind } from '../lab/failures.ts';
 import type { AuditSeverity } from '../sampling/assess-failures.ts';
 import { abbreviate } from './list-changes.ts';
 import { findWorstFailure, getTemporaryMs, type AuditedFailure, type ReviewReport } from './review-report.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 const COLUMN_TITLES: Readonly<Record<FailureKind, string>> = {
   'carrier-loss': 'carrier loss',

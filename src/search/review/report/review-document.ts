@@ -18,7 +18,7 @@ import {
 import type { Badge, Block, Inline, DocumentItem, Restricted } from '../../../results/report/document/document.ts';
 import type { PageDocument } from '../../../results/report/document/html.ts';
 import { renderMarkdown } from '../../../results/report/document/markdown.ts';
-import { formatMs, formatShellCommand, formatUtcTime } from '../../../results/report/format-values.ts';
+import { formatMs, formatUtcTime } from '../../../results/report/format-values.ts';
 import type { AuditSeverity } from '../sampling/assess-failures.ts';
 import { STEADY_CASE } from '../sampling/sample.ts';
 import { listSides } from '../sides.ts';
@@ -32,6 +32,7 @@ import {
   type ReviewReport,
 } from './review-report.ts';
 import { drawTimelines } from './timelines.ts';
+import { formatShellCommand } from '../../../base/text/shlex.ts';
 
 const SEVERITIES: Readonly<Record<AuditSeverity, { readonly title: string; readonly result: Badge }>> = {
   'single-point': { title: 'Single points of failure', result: badge('fail', 'single point of failure') },

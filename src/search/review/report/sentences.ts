@@ -1,6 +1,5 @@
-import { formatDecimal } from '../../../base/text/format.ts';
+import { formatDecimal, formatMeasure } from '../../../base/text/format.ts';
 import { maxOf } from '../../../base/collections/lists.ts';
-import { formatMeasure } from '../../../results/report/format-values.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import { describeFailure, type LabFailure } from '../lab/failures.ts';
 import type { ReviewTiming } from '../lab/timing.ts';

@@ -1,7 +1,6 @@
 import { sumBy } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import { SerialQueue } from '../../../base/collections/serial-queue.ts';
-import { formatCount } from '../../../base/text/format-count.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import { listFailures, toStepFaults } from '../lab/failures.ts';
 import { formatCondition } from '../lab/indicators.ts';
@@ -20,6 +19,7 @@ import {
   toSteadyDraft,
   toSurveyDraft,
 } from './real-time-drafts.ts';
+import { formatCount } from '../../../base/text/format.ts';
 
 /** Unless `--recovery` is given, a lab that has been healthy for this long has recovered. */
 const MAX_HEALTHY_MS = 30_000;

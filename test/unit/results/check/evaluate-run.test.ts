@@ -2,13 +2,9 @@ import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../../src/results/check/evaluate-run.ts';
 import type { RunResult } from '../../../../src/results/check/result.ts';
 import type { PlannedStep } from '../../../../src/experiment/plan/plan.ts';
-import type {
-  FaultVerificationEvent,
-  HostEvent,
-  NodeFaultEvent,
-  RunEvent,
-} from '../../../../src/model/events/events.ts';
+import type { FaultVerificationEvent, NodeFaultEvent, RunEvent } from '../../../../src/model/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
+import type { HostEvent } from '../../../../src/model/events/host-events.ts';
 
 /** A run that passes the check `x <= 1`. */
 const passingRun = { signals: { x: [[-1, 1]] } } as const satisfies RunSpec;

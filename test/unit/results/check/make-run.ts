@@ -4,11 +4,12 @@ import type {
   PlannedWindow,
   WindowBoundary,
 } from '../../../../src/experiment/plan/plan.ts';
-import type { HostEvent, RunEvent, RunEndReason, SignalType } from '../../../../src/model/events/events.ts';
+import type { RunEvent, RunEndReason, SignalType } from '../../../../src/model/events/events.ts';
 import type { RunFile } from '../../../../src/experiment/run-file/run-file.ts';
 import { parseExpression } from '../../../../src/input/scenario/expression/parse.ts';
 import type { SignalValue } from '../../../../src/model/signal/expression.ts';
 import { flakyWanRun } from '../../../golden/flaky-wan-run.ts';
+import type { HostEvent } from '../../../../src/model/events/host-events.ts';
 
 /** One second in nanoseconds. */
 export const S = 1e9;

@@ -3,8 +3,8 @@ import { evaluateRun } from '../../../../src/results/check/evaluate-run.ts';
 import { findManualChanges, withManualChanges } from '../../../../src/results/check/validity/manual-changes.ts';
 import { findPauseTimeNs } from '../../../../src/experiment/plan/time/pause-time.ts';
 import type { PlannedCheck, PlannedStep, WindowBoundary } from '../../../../src/experiment/plan/plan.ts';
-import type { HostEvent } from '../../../../src/model/events/events.ts';
 import { always, healthyHostEvents, makeRun, position, S, type RunSpec } from './make-run.ts';
+import type { HostEvent } from '../../../../src/model/events/host-events.ts';
 
 const paused: HostEvent = { wall: 1500, type: 'paused' };
 const manualChange: HostEvent = { wall: 1600, type: 'touched', node: 'r1' };

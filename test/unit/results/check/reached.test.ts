@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../../src/results/check/evaluate-run.ts';
-import type { HostEvent } from '../../../../src/model/events/events.ts';
 import { parseExpression } from '../../../../src/input/scenario/expression/parse.ts';
 import { always, during, healthyHostEvents, makeRun, S, type RunSpec } from './make-run.ts';
+import type { HostEvent } from '../../../../src/model/events/host-events.ts';
 
 function evaluate(text: string, spec: RunSpec, window = during('run'), host: readonly HostEvent[] = healthyHostEvents) {
   const reached = [{ name: 'it', text, expression: parseExpression(text), during: window }];

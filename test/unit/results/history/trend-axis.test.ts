@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { computeAxisTicks } from '../../../../src/results/report/axis-ticks.ts';
-import { formatMeasure } from '../../../../src/results/report/format-values.ts';
+import { formatMeasure } from '../../../../src/base/text/format.ts';
 
 describe('the y axis of a trend', () => {
   it('has round values', () => {

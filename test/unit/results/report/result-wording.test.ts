@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { formatConditionState } from '../../../../src/results/check/explain/format-condition-state.ts';
 import { explainMissingConvergence } from '../../../../src/results/check/convergence/flow-convergence.ts';
-import { toSentence } from '../../../../src/base/text/format.ts';
-import type { HostEvent } from '../../../../src/model/events/events.ts';
+import { formatMeasure, toSentence } from '../../../../src/base/text/format.ts';
 import type { PlannedStep } from '../../../../src/experiment/plan/plan.ts';
 import { formatStepSummary } from '../../../../src/results/report/sections/excerpt.ts';
 import {
   formatBudget,
-  formatMeasure,
   formatMeasureCell,
   formatValueWithLimit,
   formatSpanMs,
@@ -34,6 +32,7 @@ import {
   that,
   type RunSpec,
 } from '../check/make-run.ts';
+import type { HostEvent } from '../../../../src/model/events/host-events.ts';
 
 const OPTIONS = { color: false, reportPath: 'reports/x/report.html' };
 const CUT_START = edge('cut', 'start');

@@ -1,8 +1,9 @@
 import { useState } from 'preact/hooks';
 import { formatCount } from '../../../../base/text/format.ts';
-import { formatShellCommand, formatMs } from '../../format-values.ts';
+import { formatMs } from '../../format-values.ts';
 import { isDaemonPackage } from '../daemon-packages.ts';
 import { data } from './state.ts';
+import { formatShellCommand } from '../../../../base/text/shlex.ts';
 
 type DetailRow = readonly [name: string, value: string];
 
