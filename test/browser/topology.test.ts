@@ -162,7 +162,7 @@ describe('the topology in report.html', function () {
  */
 function makeTakeoverRun() {
   const directions = [{ link: 'dci', direction: 'a>b' as const }];
-  const fault = { kind: 'black-hole', params: {}, target: { directions, endpoints: [] } };
+  const fault = { kind: 'black-hole', params: { match: {} }, target: { directions, endpoints: [] } };
   const cut = {
     id: 'cut',
     position,

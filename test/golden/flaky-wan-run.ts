@@ -94,7 +94,7 @@ function steps(): PlannedStep[] {
   const step = (
     id: string,
     times: readonly [number, number],
-    fault: { kind: string; describe: string; loss?: object },
+    fault: { kind: string; describe: string; params?: object },
     directions: readonly (typeof bothDirections)[number][],
   ): PlannedStep => ({
     id,
@@ -102,7 +102,7 @@ function steps(): PlannedStep[] {
     startNs: times[0] * S,
     endNs: times[1] * S,
     active: id === 'flapping' ? flaps : [{ fromNs: times[0] * S, toNs: times[1] * S }],
-    faults: [{ kind: fault.kind, params: { match: {}, loss: fault.loss }, target: { directions, endpoints: [] } }],
+    faults: [{ kind: fault.kind, params: { match: {}, ...fault.params }, target: { directions, endpoints: [] } }],
     describe: fault.describe,
   });
   const bursts = 'delay 20ms ±5ms, loss 30% in bursts of 200ms';
@@ -110,7 +110,11 @@ function steps(): PlannedStep[] {
     step(
       'bursts',
       [20, 320],
-      { kind: 'impair', describe: bursts, loss: { type: 'burst', mean: 0.3, lengthNs: 200 * MS } },
+      {
+        kind: 'impair',
+        describe: bursts,
+        params: { loss: { type: 'burst', mean: 0.3, lengthNs: 200 * MS }, impairment: {} },
+      },
       bothDirections,
     ),
     step('flapping', [340, 400], { kind: 'black-hole', describe: 'black-hole, 2s of every 6s' }, bothDirections),

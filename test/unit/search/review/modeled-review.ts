@@ -7,6 +7,7 @@ import { announceDifference } from '../../../../src/search/review/report/build-d
 import { buildReviewReport } from '../../../../src/search/review/report/build-review-report.ts';
 import { Review } from '../../../../src/search/review/review.ts';
 import { mapSides } from '../../../../src/search/review/sides.ts';
+import { upgradeReport } from '../../../../src/results/report/upgrade-report.ts';
 
 const NS_PER_MS = 1e6;
 
@@ -190,7 +191,7 @@ function simulate(model: LabModel, draft) {
     events.push(...(model.lateEvents?.(failure) ?? []));
     return failure;
   });
-  const report = {
+  const report = upgradeReport({
     verdict: { outcome: 'pass', checks: 'pass', judgement: 'no checks', details: [] },
     run: { endReason: 'completed', versions: {}, build: { chaos: '1.2.3' } },
     dose: { outcome: 'delivered' },
@@ -198,7 +199,7 @@ function simulate(model: LabModel, draft) {
     clean: { outcome: 'clean' },
     ...{ checks: [], measures: [] },
     ...model.report?.(failures, draft.name, draft),
-  };
+  });
   const plan = { topology: { links: [], nodes: [] }, observers: [], probes: [], steps: [] };
   const { at = '0s', for: hold = '0s' } = draft.timeline?.[0] ?? {};
   const endNs = (parseMs(at) + parseMs(hold) + parseMs(draft.recovery?.hold ?? draft.recovery ?? '0s')) * NS_PER_MS;

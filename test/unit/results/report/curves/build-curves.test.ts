@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { layOutCurve, listSeries } from '../../../../../src/results/report/curves/curve-layout.ts';
 import { buildRunTable } from '../../../../../src/results/report/batch/run-table.ts';
 import { makeReport, makeTable } from './sample-sweep.ts';
+import { upgradeReport } from '../../../../../src/results/report/upgrade-report.ts';
 
 const estimateFirst = (values, others = [1, 2]) =>
   makeTable({ 'a=1': values, 'a=2': others }).curves.measures[0].estimates[0];
@@ -85,7 +86,7 @@ describe('the curves of a sweep', () => {
       { outage: true },
       {},
     ].map((measures) => makeReport(['a=1'], measures));
-    const spoiled = { ...makeReport(['a=1'], { outage: 90 }), host: { outcome: 'spoiled' } };
+    const spoiled = upgradeReport({ ...makeReport(['a=1'], { outage: 90 }), claims: [], host: { outcome: 'spoiled' } });
     const missing = ['a=1', 'a=2'].map((assignment) => ({ file: 'swept.yml', variant: [assignment] }));
     const { curves } = buildRunTable([...reports, spoiled, reports[0]], [], missing);
     const [first, second] = curves.measures[0].estimates;

@@ -1,5 +1,6 @@
 import type { Report, ReportMeasure } from '../../../../../src/results/report/report.ts';
 import { buildRunTable } from '../../../../../src/results/report/batch/run-table.ts';
+import { upgradeReport } from '../../../../../src/results/report/upgrade-report.ts';
 
 type Measures = Record<string, ReportMeasure['value'] | Partial<ReportMeasure>>;
 
@@ -8,7 +9,7 @@ let lastSeed = 0;
 /** Makes a report with only the fields that the run table reads. Each report has a new seed. */
 export function makeReport(variant: string[], measures: Measures): Report {
   const seed = ++lastSeed;
-  return {
+  return upgradeReport({
     run: {
       id: `run-${seed}`,
       scenario: 'swept',
@@ -37,7 +38,7 @@ export function makeReport(variant: string[], measures: Measures): Report {
       notes: [],
       ...(typeof value === 'object' && value !== null ? value : { value }),
     })),
-  } as unknown as Report;
+  } as unknown as Report);
 }
 
 /** Makes a table with the measure `outage`. The keys are assignments separated by spaces, with one value per run. */

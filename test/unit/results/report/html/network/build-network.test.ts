@@ -80,8 +80,8 @@ describe('buildPageNetwork', () => {
     assert.deepEqual(labelsAt(network, 35), ['dci a>b: delay 70 ms']);
   });
 
-  it('shows targets that were selected during the run, and tolerates parameters of other versions', () => {
-    const steps = [step('stop', fault('node-stop', {}, {})), step('old', fault('impair', {}, { directions }))];
+  it('shows targets that were selected during the run', () => {
+    const steps = [step('stop', fault('node-stop', {}, {}))];
     const target = {
       type: 'target',
       step: 'stop',
@@ -93,11 +93,11 @@ describe('buildPageNetwork', () => {
       nodes: ['fw-b'],
     } as const;
     const network = buildNetwork({
-      steps: { stop: [10, 20], old: [10, 20] },
+      steps: { stop: [10, 20] },
       more: [{ t: 10 * S, ...target }],
       plan: { steps },
     });
-    assert.deepEqual(labelsAt(network, 15), ['fw-b: planned description', 'dci a>b: planned description']);
+    assert.deepEqual(labelsAt(network, 15), ['fw-b: planned description']);
   });
 
   it('distinguishes a stopped node from a fenced node, and shows daemons that exited', () => {
