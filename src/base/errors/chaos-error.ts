@@ -7,6 +7,7 @@ export const ERROR_CODES = [
   'usage', // The command line is invalid.
   'invalid', // A scenario, lab or topology file has one or more problems.
   'not-found', // A named file, run, lab or node does not exist.
+  'not-yet', // Only earlier versions report this code, for a feature that they did not implement.
   'cannot-run-here', // The machine lacks something that the run needs.
   'lab-failed', // The lab failed to start.
   'stalled', // Lab time stopped advancing.

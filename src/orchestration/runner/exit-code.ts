@@ -37,6 +37,7 @@ const EXIT_BY_ERROR_CODE: Readonly<Record<ErrorCode, number>> = {
   usage: EXIT.usage,
   invalid: EXIT.usage,
   'not-found': EXIT.usage,
+  'not-yet': EXIT.cannotRunHere,
   'cannot-run-here': EXIT.cannotRunHere,
   'lab-failed': EXIT.inconclusive,
   stalled: EXIT.inconclusive,

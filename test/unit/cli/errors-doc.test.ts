@@ -11,6 +11,7 @@ const codes: Readonly<Record<ErrorCode, true>> = {
   usage: true,
   invalid: true,
   'not-found': true,
+  'not-yet': true,
   'cannot-run-here': true,
   'lab-failed': true,
   stalled: true,
