@@ -132,11 +132,41 @@ async function bundlePrograms() {
       external: ['koffi', 'dockerode', 'execa'],
       // pg would load all of Node's `fetch`, only to find out whether it runs in a Cloudflare worker.
       define: { Response: 'undefined' },
-      plugins: [requireBuiltIns, externalDatabaseClients(dirname(to)), transformPlugin(makeZodTreeShakeable)],
+      plugins: [
+        requireBuiltIns,
+        lazyRe2(`./${relative(dirname(to), RE2_BUNDLE)}`),
+        externalDatabaseClients(dirname(to)),
+        transformPlugin(makeZodTreeShakeable),
+      ],
     });
   }
-  return entries.map(([, to]) => `${to}.js`);
+  await bundle({
+    stdin: { contents: "export { RE2JS } from 're2js';", resolveDir: src },
+    outfile: join(dist, RE2_BUNDLE),
+  });
+  return [...entries.map(([, to]) => `${to}.js`), RE2_BUNDLE];
 }
+
+const RE2_BUNDLE = 'experiment/engine/re2js.js';
+
+/**
+ * Loads re2js when a program compiles its first pattern. The schemas import the library, but most scenarios have no pattern.
+ * @param file the library's own bundle; without it, the library stays in the program's bundle
+ */
+const lazyRe2 = (file) => ({
+  name: 'lazy-re2',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'lazy-re2';
+    onResolve({ filter: /^re2js$/ }, ({ path, kind }) => {
+      if (kind === 'import-statement') return { path, namespace, sideEffects: false };
+      return file && { path: file, external: true };
+    });
+    onLoad({ filter: /^/, namespace }, () => ({
+      contents: "module.exports = { get RE2JS() { return require('re2js').RE2JS; } };",
+      resolveDir: src,
+    }));
+  },
+});
 
 /**
  * Loads each of Node's modules when the first plug-in that imports it is loaded. A bundle's `import` would load all of
@@ -252,6 +282,7 @@ async function bundleCommands() {
     plugins: [
       externalDatabaseClients('.'),
       onlyYargsParser,
+      lazyRe2(),
       transformPlugin((text, file) => rewriteImportMetaUrl(makeZodTreeShakeable(text), file, '.')),
     ],
   });

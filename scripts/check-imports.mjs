@@ -33,7 +33,7 @@ const ONE_WAY_PARTS = [['results/history/compare/', 'results/history/gate/']];
 
 /** Pure code may import only pure code, and these modules. */
 const PURE_MODULES = [
-  ...['node:crypto', 'node:path', 'zod', 'js-yaml', 'csv-parse', 'pure-rand', 'simple-statistics'],
+  ...['node:crypto', 'node:path', 'zod', 'js-yaml', 'csv-parse', 'pure-rand', 're2js', 'simple-statistics'],
   ...['preact', '@preact/signals'],
 ];
 

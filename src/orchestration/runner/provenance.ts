@@ -69,7 +69,7 @@ export function buildId(): string {
 }
 
 /** Matches the engine and the modules that it loads on demand. */
-const SANDBOX_MODULES = /^(?:engine-main|worker|quorum-run|replication-run|store-\w+)\.js$/u;
+const SANDBOX_MODULES = /^(?:engine-main|worker|re2js|quorum-run|replication-run|store-\w+)\.js$/u;
 
 /** Returns the first 16 hex digits of the SHA-256 of the programs that run inside a sandbox. */
 export function engineDigest(): string {

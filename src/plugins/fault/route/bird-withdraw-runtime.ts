@@ -9,7 +9,7 @@ import type { NodeFaultContext } from '../inject.ts';
 import { queryBird, listBirdInstances, queryBirdOrThrow } from '../node/bird-runtime.ts';
 import { ANNOUNCING_PROTOCOLS, inlineIncludes, prependExportRules } from './bird-export-rules.ts';
 import type { ConfinedPath } from '../../../base/linux/fs/confined-path.ts';
-import { findMatchEnd } from '../../probe/requests/search-pattern.ts';
+import { getSearch } from '../../probe/requests/search-pattern.ts';
 
 /**
  * The directory in the node that holds a modified copy of BIRD's configuration. BIRD has no command to withdraw a
@@ -113,10 +113,11 @@ function expandGlob(node: StartedNode, pattern: string): readonly string[] {
     .replaceAll('*', '.*')
     .replaceAll('?', '.')
     .replaceAll('[!', '[^');
-  const regex = `^${namePattern.startsWith('.') ? '' : '(?!\\.)'}${source}$`;
+  const search = getSearch(`^${source}$`);
+  const isHidden = (name: string): boolean => name.startsWith('.') && !namePattern.startsWith('.');
   return expandGlob(node, posix.dirname(pattern)).flatMap((directory) =>
     readOrDefault([], () => toNodePath(node.initPid, directory).use((each) => readdirSync(each)))
-      .filter((name) => findMatchEnd(regex, name) !== undefined)
+      .filter((name) => !isHidden(name) && search.matches(name))
       .sort()
       .map((name) => posix.join(directory, name)),
   );

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { unique } from '../../../base/collections/lists.ts';
 import type { SignalType } from '../../../model/events/events.ts';
-import { regexSchema } from '../../probe/requests/requests.ts';
+import { regexSchema } from '../../probe/requests/regex-schema.ts';
 import type { ParamRejection } from '../../../input/scenario/rejection.ts';
 import { oneOrMore, paramValueField } from '../../../input/scenario/schema/schema-fields.ts';
 import { suggestName } from '../../../base/text/suggest-name.ts';
 import { parseQuantity } from '../../../input/scenario/units.ts';
 import type { SignalSpec } from '../observer.ts';
 import type { SignalPreference } from '../signal-preference.ts';
-import { findPatternProblem, countCaptureGroups } from './linear-pattern.ts';
+import { compileLinearPattern, findPatternProblem } from './linear-pattern.ts';
 import { findSelectorProblem } from './prometheus.ts';
 
 const VALUE_TYPES = [
@@ -132,7 +132,7 @@ function validateSelector(signal: DeclaredSignal): ParamRejection | undefined {
   const pattern = signal[key] ?? '';
   const problem = findPatternProblem(pattern);
   if (problem !== undefined) return { ...problem, path: [key] };
-  const groups = countCaptureGroups(pattern);
+  const groups = compileLinearPattern(pattern).groupCount();
   if (key !== 'match' || groups === 1) return undefined;
   return {
     message: `the pattern has ${groups === 0 ? 'no group' : `${groups} groups`}`,

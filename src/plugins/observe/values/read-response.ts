@@ -1,3 +1,4 @@
+import type { RE2JS } from 're2js';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { sumBy } from '../../../base/collections/lists.ts';
 import { roundSum } from '../../../base/collections/rounding.ts';
@@ -5,7 +6,7 @@ import { tryParseJson } from '../../../base/collections/try-parse-json.ts';
 import { isMap } from '../../../base/collections/is-map.ts';
 import { convertMissing, convertValue } from './convert-value.ts';
 import { getValueType, isNumericType, type DeclaredSignal } from './declared-signal.ts';
-import type { CompilePattern } from './linear-pattern.ts';
+import { compileLinearPattern } from './linear-pattern.ts';
 import { invalid, quote, type Poll, type Reading } from './poll.ts';
 import {
   formatSeries,
@@ -34,11 +35,8 @@ interface ResponseViews {
   readonly metrics: () => ParsedMetrics;
 }
 
-export function createResponseReader(
-  signals: Readonly<Record<string, DeclaredSignal>>,
-  compile: CompilePattern,
-): ResponseReader {
-  const readers = Object.entries(signals).map(([name, signal]) => [name, createReader(signal, compile)] as const);
+export function createResponseReader(signals: Readonly<Record<string, DeclaredSignal>>): ResponseReader {
+  const readers = Object.entries(signals).map(([name, signal]) => [name, createReader(signal)] as const);
   const metricNames = new Set(
     Object.values(signals)
       .flatMap(({ metric = '' }) => parseMetricSelector(metric)?.name ?? [])
@@ -60,20 +58,14 @@ export function createResponseReader(
   };
 }
 
-/** Searches a text from its start, with a pattern that has the flag `g`. */
-export function searchPattern(pattern: RegExp, text: string): RegExpExecArray | null {
-  pattern.lastIndex = 0;
-  return pattern.exec(text);
-}
-
 /** Converts the group of a match. An empty group is a missing value. */
-export function convertMatch([, captured = '']: RegExpExecArray, signal: DeclaredSignal): Reading {
+export function convertMatch([, captured = '']: RegExpMatchArray, signal: DeclaredSignal): Reading {
   return captured.trim() === ''
     ? convertMissing(signal, 'the group of the pattern is empty')
     : convertValue(captured, signal);
 }
 
-function createReader(signal: DeclaredSignal, compile: CompilePattern): (response: ResponseViews) => Reading {
+function createReader(signal: DeclaredSignal): (response: ResponseViews) => Reading {
   const { match, matches, count, pointer, metric } = signal;
   if (pointer !== undefined) return (response) => readPointer(response, pointer, signal);
   if (metric !== undefined) {
@@ -88,19 +80,17 @@ function createReader(signal: DeclaredSignal, compile: CompilePattern): (respons
     return ({ text }) =>
       text.trim() === '' ? convertMissing(signal, 'the response is empty') : convertValue(text, signal);
   }
-  const pattern = compile(source);
-  if (match !== undefined) return ({ text }) => readMatch(text, pattern, signal);
-  const isMatch = (text: string): boolean => searchPattern(pattern, text) !== null;
-  if (matches !== undefined) return ({ text }) => ({ value: isMatch(text) });
-  return ({ text }) => ({ value: text.split(/\r?\n/u).filter(isMatch).length });
+  const pattern = compileLinearPattern(source);
+  if (match !== undefined) return ({ text }) => readMatch(text, pattern, source, signal);
+  if (matches !== undefined) return ({ text }) => ({ value: pattern.test(text) });
+  return ({ text }) => ({ value: text.split(/\r?\n/u).filter((line) => pattern.test(line)).length });
 }
 
-function readMatch(text: string, pattern: RegExp, signal: DeclaredSignal): Reading {
-  const first = searchPattern(pattern, text);
-  if (first === null) return readMissing(signal, `no match for /${pattern.source}/ in ${quote(text)}`);
-  const second = pattern.exec(text);
-  if (second === null) return convertMatch(first, signal);
-  return invalid(`/${pattern.source}/ matches more than once: ${quote(first[0])} and ${quote(second[0])}`);
+function readMatch(text: string, pattern: RE2JS, source: string, signal: DeclaredSignal): Reading {
+  const [first, second] = pattern.matchAll(text);
+  if (first === undefined) return readMissing(signal, `no match for /${source}/ in ${quote(text)}`);
+  if (second === undefined) return convertMatch(first, signal);
+  return invalid(`/${source}/ matches more than once: ${quote(first[0])} and ${quote(second[0])}`);
 }
 
 function readMissing(signal: DeclaredSignal, reason: string): Reading {

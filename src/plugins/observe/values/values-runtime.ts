@@ -5,7 +5,6 @@ import { hasResponseData, type DaemonSession } from '../clients/daemon-session.t
 import { startPolling, type ResponseReducer } from '../clients/polling-runtime.ts';
 import type { StartWatch, WatchContext } from '../watch.ts';
 import { openCommandSource } from './command-source-runtime.ts';
-import { compileLinearPattern } from './linear-pattern-runtime.ts';
 import { LogSource } from './log-source-runtime.ts';
 import { LogValues } from './log-values.ts';
 import { failedPoll, silentPoll, type Poll } from './poll.ts';
@@ -84,9 +83,8 @@ function createSourceOpener(
   context: WatchContext,
 ): (node: StartedNode) => ValueSource {
   const { run, tcp, log, signals } = params;
-  if (log !== undefined)
-    return (node) => new LogSource(node, log, new LogValues(signals, compileLinearPattern), context);
-  const read = createResponseReader(signals, compileLinearPattern);
+  if (log !== undefined) return (node) => new LogSource(node, log, new LogValues(signals), context);
+  const read = createResponseReader(signals);
   if (run !== undefined) return (node) => openCommandSource(node, run, params, read);
   if (tcp !== undefined) return (node) => openTcpSource(node, tcp, addresses, read);
   const request = params.http ?? withTextFormat(params.metrics!);

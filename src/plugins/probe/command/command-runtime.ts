@@ -10,6 +10,7 @@ import type { CommandParams } from './command.ts';
 export const startCommandProbe: StartProbe<CommandParams> = (params, ok, context) => {
   const node = context.lab.node(params.from);
   return startRequestProbe(params, ok, context, {
+    pattern: params.expect,
     async sendRequest(signal) {
       if (isPoweredOff(node)) return { problem: 'not-started', detail: `node ${node.name} is stopped` };
       try {

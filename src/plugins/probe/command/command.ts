@@ -5,10 +5,10 @@ import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_LABELS,
   REQUEST_SIGNAL_PREFERENCES,
-  regexSchema,
   requestShape,
   requestSignals,
 } from '../requests/requests.ts';
+import { regexSchema } from '../requests/regex-schema.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 
 const schema = z.strictObject({

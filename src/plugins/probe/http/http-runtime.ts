@@ -20,6 +20,7 @@ export const startHttp: StartProbe<HttpParams> = (params, ok, context) => {
   const send: SendRequest = async (signal) =>
     checkHttpResponse(await (session === undefined ? client.fetch(signal) : client.fetchWith(agent)), params);
   return startRequestProbe(params, ok, context, {
+    pattern: params.expect,
     sendRequest: session?.serialize(send) ?? send,
     close() {
       session?.close();

@@ -11,11 +11,11 @@ import type { ProbeKind } from '../probe.ts';
 import {
   REQUEST_SIGNAL_LABELS,
   REQUEST_SIGNAL_PREFERENCES,
-  regexSchema,
   requestShape,
   requestSignals,
   sessionSchema,
 } from '../requests/requests.ts';
+import { regexSchema } from '../requests/regex-schema.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 import { getDefaultHttpPort, httpRequestShape, validateHttpRequest } from './http-request.ts';
 

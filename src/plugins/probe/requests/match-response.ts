@@ -1,26 +1,13 @@
 import { getExactTail, getTrimmedTail, type RequestFailure } from './failure.ts';
-import { findMatchEnd } from './search-pattern.ts';
+import { getSearch } from './search-pattern.ts';
 
 /** The `http` and `tcp` probes match at most this much of a response. */
 export const MAX_RESPONSE_BYTES = 8 * 2 ** 20;
 
-/** Returns the end of the first match, undefined if there is none, or a failure if the search cannot tell. */
-export function searchResponse(response: string, pattern: string): number | undefined | RequestFailure {
-  try {
-    return findMatchEnd(pattern, response);
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    const detail = `/${pattern}/ cannot be evaluated, because ${error.message}. Simplify the pattern`;
-    return { problem: 'not-understood', detail, output: getExactTail(response) };
-  }
-}
-
 /** Checks a complete response against the probe's `expect` pattern. Returns null if it matches. */
 export function checkResponse(response: string, pattern: string | undefined): RequestFailure | null {
-  if (pattern === undefined) return null;
-  const end = searchResponse(response, pattern);
-  if (typeof end === 'number') return null;
-  return end ?? { problem: 'answer', detail: `no match for /${pattern}/`, output: getExactTail(response) };
+  if (pattern === undefined || getSearch(pattern).matches(response)) return null;
+  return { problem: 'answer', detail: `no match for /${pattern}/`, output: getExactTail(response) };
 }
 
 /**
@@ -34,8 +21,7 @@ export function checkTruncatedResponse(
   limitBytes: number,
 ): RequestFailure | null {
   if (pattern === undefined) return null;
-  const end = /\(\?[=!]/.test(pattern) ? undefined : searchResponse(prefix, pattern);
-  if (typeof end === 'object') return end;
+  const end = getSearch(pattern).findEnd(prefix);
   if (end !== undefined && end < prefix.length) return null;
   const limit = `${limitBytes / 2 ** 20} MiB`;
   return {

@@ -1,3 +1,4 @@
+import { getSearch } from './search-pattern.ts';
 import type { Watch, WatchContext } from '../../observe/watch.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
 import type { ProbeFlows } from '../flows/flows-runtime.ts';
@@ -23,6 +24,8 @@ import type { RequestParams } from './requests.ts';
 export type SendRequest = (signal: AbortSignal, sequence: number) => Promise<RequestFailure | RequestProblem | null>;
 
 export interface RequestSender {
+  /** The probe's `expect` pattern. */
+  readonly pattern?: string | undefined;
   readonly sendRequest: SendRequest;
   readonly close?: () => void;
   /** Set if each request is a round of several flows. */
@@ -37,8 +40,10 @@ export function startRequestProbe(
   params: RequestParams & { readonly to?: string | undefined },
   ok: ProbeOkThreshold,
   context: WatchContext,
-  { sendRequest, close, flows }: RequestSender,
+  { sendRequest, close, flows, pattern }: RequestSender,
 ): Watch {
+  // With the real clock, compiling at the first response would add to its latency.
+  if (pattern !== undefined) getSearch(pattern);
   const { id, linkNamespace } = context;
   const pending = new Set<AbortController>();
   let isStopped = false;

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import type { SignalLabels } from '../../observe/signal-label.ts';
 import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
@@ -33,30 +32,6 @@ export function requestShape(defaults: RequestParams): {
       .default(defaults.timeout)
       .describe(`time after which a request counts as failed, 1ms to 10m (default ${defaults.timeout / NS_PER_S}s)`),
   };
-}
-
-export const regexSchema: z.ZodType<string> = z.string().refine((text) => findRegexProblem(text) === undefined, {
-  error: ({ input }) =>
-    `expected a regular expression such as "ready|primary": ${findRegexProblem(String(input)) ?? ''}`,
-});
-
-/** Syntax of other regular expression engines. */
-const FOREIGN_SYNTAX = [
-  [/\(\?[a-z]+[):]/u, 'flags such as (?i) are not supported; write [Ee]rror to match both cases'],
-  [/\[:[a-z]+:\]/u, 'classes such as [[:digit:]] are not supported; write \\d or [0-9]'],
-  [/\\[AzZ]/u, '\\A and \\z are not supported; write ^ and $'],
-  [/\(\?P</u, 'write a named group as (?<name>...)'],
-] as const;
-
-function findRegexProblem(text: string): string | undefined {
-  try {
-    new RegExp(text, 'u');
-    return undefined;
-  } catch (error) {
-    // V8 writes 'Invalid regular expression: /(/u: Unterminated group'.
-    const cause = errorMessage(error).split(': ').at(-1) ?? '';
-    return FOREIGN_SYNTAX.find(([pattern]) => pattern.test(text))?.[1] ?? `${cause.toLowerCase()} (JavaScript syntax)`;
-  }
 }
 
 /**

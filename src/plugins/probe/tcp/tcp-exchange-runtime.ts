@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { ResponseText } from '../requests/response-text.ts';
 import { getExactTail, type RequestFailure } from '../requests/failure.ts';
-import { searchResponse, checkTruncatedResponse, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
+import { checkTruncatedResponse, MAX_RESPONSE_BYTES } from '../requests/match-response.ts';
 import type { TcpParams } from './tcp.ts';
-import { tokenizePattern } from '../requests/pattern-program.ts';
+import { getSearch, tokenizePattern } from '../requests/search-pattern.ts';
 
 /**
  * Sends one request on a connection that is open or connecting, and resolves to null if it succeeded. Without `expect`,
@@ -42,10 +42,9 @@ export function runTcpExchange(
     const onData = (data: Buffer): void => {
       response.add(data);
       bytes += data.length;
-      const end = searchResponse(response.text, expect ?? '');
-      isTentativeMatch = typeof end === 'number' && canMoreDataUndoMatch(response.text, end, expect);
-      if (typeof end === 'object') finish(end);
-      else if (end !== undefined && !isTentativeMatch) finish(null);
+      const end = getSearch(expect ?? '').findEnd(response.text);
+      isTentativeMatch = end !== undefined && canMoreDataUndoMatch(response.text, end, expect);
+      if (end !== undefined && !isTentativeMatch) finish(null);
       else if (bytes > MAX_RESPONSE_BYTES) finish(checkTruncatedResponse(response.text, expect, MAX_RESPONSE_BYTES));
       else if (isTentativeMatch && isWaitOver) finish(createInconclusiveFailure(response.text, expect));
     };
@@ -70,7 +69,7 @@ function canMoreDataUndoMatch(text: string, matchEnd: number, expect = ''): bool
   const tokens = tokenizePattern(expect);
   if (tokens.includes('(?!')) return true;
   if (text.endsWith('\n') || !['$', '\\b', '\\B'].some((anchor) => tokens.includes(anchor))) return false;
-  return tokens.includes('(?=') || matchEnd === text.length;
+  return matchEnd === text.length;
 }
 
 function createInconclusiveFailure(text: string, expect = ''): RequestFailure {

@@ -56,6 +56,7 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
   };
   const sender: RequestSender = params.session ? openSessions() : { sendRequest: sendOnNewConnection };
   return startRequestProbe(params, ok, context, {
+    pattern: params.expect,
     ...sender,
     close() {
       sender.close?.();

@@ -1,41 +1,24 @@
 import assert from 'node:assert/strict';
-import * as fc from 'fast-check';
-import { compileLinearPattern } from '../../../../../src/plugins/observe/values/linear-pattern-runtime.ts';
-import { countCaptureGroups, findPatternProblem } from '../../../../../src/plugins/observe/values/linear-pattern.ts';
+import { compileLinearPattern, findPatternProblem } from '../../../../../src/plugins/observe/values/linear-pattern.ts';
 
-const quantifier = fc.constantFrom('', '', '*', '+', '?', '+?', '{2}', '{3,}', '{1,5}', '{16}', '{16,}', '{17}');
-const { sequence } = fc.letrec((tie) => ({
-  atom: fc.oneof(
-    { maxDepth: 3 },
-    fc.constantFrom('a', '.', '\\d', '[({*]', '\\(', '\\\\', '\\{'),
-    fc.tuple(fc.constantFrom('(', '(?:'), tie('sequence')).map(([open, body]) => `${open}${body})`),
-  ),
-  sequence: fc
-    .array(fc.tuple(tie('atom'), quantifier), { minLength: 1, maxLength: 2 })
-    .map((parts) => `x${parts.flat().join('')}`),
-}));
-
-function compiles(pattern) {
-  try {
-    compileLinearPattern(pattern);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-describe('the validation of patterns', () => {
-  it('accepts only the repetitions that the linear engine accepts, and counts the groups', async () => {
-    const property = fc.property(sequence, (pattern) => {
-      const isAccepted = findPatternProblem(pattern) === undefined;
-      // The engine saves one copy of an endless repetition whose body cannot be empty. chaos does not count on that.
-      if (isAccepted || !/\+|,\}/u.test(pattern)) assert.equal(isAccepted, compiles(pattern));
-      assert.equal(countCaptureGroups(pattern), new RegExp(`|${pattern}`).exec('').length - 1);
-    });
-    await fc.assert(property, { seed: 1, numRuns: 2000 });
+describe('the pattern of a signal', () => {
+  it('captures the same text as V8, with every kind of line ending', () => {
+    const sources = ['^role:(\\w+)$', 'role:(.*)', 'role:(?<rôle>\\w+)\\r\\n', '^(\\p{L}+):[$^]$', '(\\d{20})\\s*$'];
+    for (const ending of ['\n', '\r\n', '\r']) {
+      const text = ['# Server', 'role:master', 'é:$', '1'.repeat(20), 'role:last'].join(ending);
+      for (const source of sources) {
+        const captures = (matches) => Array.from(matches, (match) => match[1]);
+        const expected = captures(text.matchAll(new RegExp(source, 'gmu')));
+        assert.deepEqual(
+          captures(compileLinearPattern(source).matchAll(text)),
+          expected,
+          JSON.stringify([source, ending]),
+        );
+      }
+    }
   });
 
-  for (const pattern of ['a(?=b)', '(?<!a)b', '(a)\\1', '(?<x>a)\\k<x>', '\\p{L}', '[\\p{L}]', '\\u{41}', 'a*']) {
+  for (const pattern of ['a(?=b)', '(?<!a)b', 'a*', '^$']) {
     it(`rejects ${pattern}`, () => assert.notEqual(findPatternProblem(pattern), undefined));
   }
 });

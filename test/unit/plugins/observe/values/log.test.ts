@@ -14,7 +14,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compileLinearPattern } from '../../../../../src/plugins/observe/values/linear-pattern-runtime.ts';
 import { LogSource } from '../../../../../src/plugins/observe/values/log-source-runtime.ts';
 import { LogTail } from '../../../../../src/plugins/observe/values/log-tail-runtime.ts';
 import { LogValues } from '../../../../../src/plugins/observe/values/log-values.ts';
@@ -192,7 +191,7 @@ describe('LogValues', () => {
       ready: { matches: 'ready' },
       terms: { count: 'term' },
     };
-    values = new LogValues(signals, compileLinearPattern);
+    values = new LogValues(signals);
   });
 
   it('has only explicit values before the first match', () => {
@@ -225,7 +224,7 @@ describe('LogValues', () => {
   });
 
   it('has no value until the end of a line if the match depends on it', () => {
-    values = new LogValues({ n: { count: 'code 1$' } }, compileLinearPattern);
+    values = new LogValues({ n: { count: 'code 1$' } });
     assert.equal(read(true, { text: 'code 1', isFinal: false }), 'n=undefined');
     assert.equal(read(true, { text: 'code 1', isFinal: true }), 'n=1');
   });
@@ -266,10 +265,7 @@ describe('LogSource', () => {
     const services = [{ name: 'cmd', pid: process.pid }];
     const disks = [{ path: directory, source: directory, volume }];
     const node = { name: 'a', initPid: process.pid, netnsFd, power, services, disks };
-    const values = new LogValues(
-      { term: { match: 'term (.+)', type: 'count' }, terms: { count: 'term' } },
-      compileLinearPattern,
-    );
+    const values = new LogValues({ term: { match: 'term (.+)', type: 'count' }, terms: { count: 'term' } });
     let emit;
     const source = new LogSource(node, { file, program: 'cmd' }, values, {
       onLabEvent: (listener) => (emit = listener),

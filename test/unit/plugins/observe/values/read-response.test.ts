@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { declaredSignalSchema } from '../../../../../src/plugins/observe/values/declared-signal.ts';
-import { compileLinearPattern } from '../../../../../src/plugins/observe/values/linear-pattern-runtime.ts';
 import { createResponseReader } from '../../../../../src/plugins/observe/values/read-response.ts';
 
 /** Returns the value, or the reason with its severity. */
 function read(signal, text, mayBeCutOff = false) {
-  const reading = createResponseReader({ x: signal }, compileLinearPattern)(text, mayBeCutOff).readings.get('x');
+  const reading = createResponseReader({ x: signal })(text, mayBeCutOff).readings.get('x');
   if ('value' in reading) return reading.value;
   return `${reading.isInvalid ? 'invalid' : 'unknown'}: ${reading.reason}`;
 }

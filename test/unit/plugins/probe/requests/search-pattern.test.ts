@@ -1,27 +1,14 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { checkResponse, checkTruncatedResponse } from '../../../../../src/plugins/probe/requests/match-response.ts';
-import { findMatchEnd } from '../../../../../src/plugins/probe/requests/search-pattern.ts';
+import { attempt } from '../../../../../src/base/errors/catch-error.ts';
+import { checkResponse } from '../../../../../src/plugins/probe/requests/match-response.ts';
+import { regexSchema } from '../../../../../src/plugins/probe/requests/regex-schema.ts';
+import { getSearch } from '../../../../../src/plugins/probe/requests/search-pattern.ts';
 
 const SEED = Number(process.env['CHAOS_TEST_SEED'] ?? 1);
 const SEEDS = Number(process.env['CHAOS_TEST_SEEDS'] ?? 1);
 
-const atoms = [
-  'a',
-  'b',
-  'a',
-  '.',
-  '[^a]',
-  '\\w',
-  '\\s',
-  '\\p{Ll}',
-  '😀',
-  '\\u{1F600}',
-  '\\x61',
-  '[|(]',
-  '\\1',
-  '\\k<n>',
-];
+const atoms = ['a', 'b', 'a', '.', '[^a]', '\\w', '\\s', '\\p{Ll}', '😀', '\\u{1F600}', '\\x61', '[|(]', '\\0', '1'];
 const quantifier = fc.constantFrom('', '', '', '*', '+', '?', '*?', '+?', '??', '{2}', '{0,2}', '{1,}', '{1,3}?');
 const { pattern } = fc.letrec((tie) => ({
   pattern: fc
@@ -35,10 +22,13 @@ const { pattern } = fc.letrec((tie) => ({
     fc.tuple(fc.constantFrom('(?=', '(?!', '(?<=', '(?<!'), tie('pattern')).map(([a, b]) => `${a}${b})`),
   ),
 }));
-const texts = fc.array(fc.string({ unit: fc.constantFrom('a', 'a', 'b', ' ', '\n', '😀'), maxLength: 7 }), {
-  minLength: 8,
-  maxLength: 8,
-});
+const texts = fc.array(
+  fc.string({ unit: fc.constantFrom('a', 'a', 'b', ' ', '\n', '\r', '\0', '1', '😀'), maxLength: 7 }),
+  {
+    minLength: 8,
+    maxLength: 8,
+  },
+);
 
 /** V8 also tries a match inside a surrogate pair, which the standard forbids, so each start is tried by itself. */
 function findWithV8(regex: RegExp, text: string) {
@@ -51,24 +41,20 @@ function findWithV8(regex: RegExp, text: string) {
 
 describe('the search for an expect pattern @slow', () => {
   it('finds the same match as V8', async () => {
-    const abandoned = [];
     const property = fc.property(pattern, texts, (source, all) => {
-      let regex;
-      try {
-        regex = new RegExp(source, 'uy');
-      } catch {
-        return;
-      }
-      try {
-        for (const text of all) assert.equal(findMatchEnd(source, text), findWithV8(regex, text), JSON.stringify(text));
-      } catch (error) {
-        // Only a search with a backreference can take exponential time, and reach the step limit on such a short text.
-        if (error.message !== 'it needs too many steps' || !/\\[1k]/u.test(source)) throw error;
-        abandoned.push(source);
+      const regex = attempt(() => new RegExp(source, 'uy'));
+      const hasLookahead = /\(\?[=!]/u.test(source);
+      if (regex === undefined || (hasLookahead && /\(\?<[=!]/u.test(source))) return;
+      const search = getSearch(source);
+      // The engines end a repetition differently after a round that matched an empty text.
+      const hasSameEnd = !hasLookahead && !/\)[*+?{]/u.test(source);
+      for (const text of all) {
+        const end = findWithV8(regex, text);
+        assert.equal(search.matches(text), end !== undefined, JSON.stringify(text));
+        if (hasSameEnd) assert.equal(search.findEnd(text), end, JSON.stringify(text));
       }
     });
     await fc.assert(property, { seed: SEED, numRuns: 1000 * SEEDS });
-    assert.ok(abandoned.length <= Math.ceil(SEEDS / 10), abandoned.join('\n'));
   });
 
   it('decides patterns on which backtracking takes exponential or quadratic time', () => {
@@ -82,11 +68,17 @@ describe('the search for an expect pattern @slow', () => {
   it('searches the largest response', () => {
     assert.equal(checkResponse(`${'"n": x, '.repeat(2 ** 20 - 1)}"n": 42`, '^[^]*"n":\\s*\\d+'), null);
   });
+});
 
-  it('gives a request no result if the search needs too many steps', () => {
-    const failure = checkResponse(`${'a'.repeat(60)}!`, '^(a+)+\\1$');
-    assert.equal(failure?.problem, 'not-understood');
-    assert.match(failure.detail ?? '', /needs too many steps/);
-    assert.equal(checkTruncatedResponse('a', '(a{1000}){1000}', 1)?.problem, 'not-understood');
-  });
+describe('the schema of a pattern', () => {
+  for (const [source, problem] of [
+    ['(a)\\1', /backreferences such as \\1/],
+    ['(?<x>a)\\k<x>', /backreferences/],
+    ['(?<=a)b(?!c)', /both a lookahead and a lookbehind/],
+    ['(a{100}){100}', /invalid repeat count/],
+    ['\\p{Script=Greek}', /RE2/],
+    ['(?i)a', /flags such as/],
+  ] as const) {
+    it(`rejects ${source}`, () => assert.match(regexSchema.safeParse(source).error?.issues[0]?.message ?? '', problem));
+  }
 });
