@@ -1,3 +1,4 @@
+import { TextLines } from '../../base/errors/text-lines.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import type { Problem, SourcePosition } from '../../base/errors/chaos-error.ts';
 import { isMap } from '../../base/collections/is-map.ts';
@@ -9,7 +10,7 @@ import { toLabDocument } from './document.ts';
 import type { LabDocument } from './document.ts';
 import type { NodeFix } from './fix-command.ts';
 import { labFields } from './lab-fields.ts';
-import { TextLines, type MappedText } from './text/mapped-text.ts';
+import type { MappedText } from './text/mapped-text.ts';
 import { resolveMergeKeys } from './text/merge-keys.ts';
 import { relaxYaml } from './text/relax-yaml.ts';
 import { substitute } from './text/substitute.ts';

@@ -1,5 +1,4 @@
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
-import type { SourcePosition } from '../../../base/errors/chaos-error.ts';
 
 /** A text derived from a source text, with a map back to the source offsets. */
 export interface MappedText {
@@ -45,24 +44,4 @@ function originalOffset(segments: readonly TextSegment[], offset: number): numbe
   const segment = segments[Math.max(partitionPoint(segments, ({ start }) => start > offset) - 1, 0)];
   if (segment === undefined) return 0;
   return segment.isVerbatim ? segment.sourceStart + offset - segment.start : segment.sourceStart;
-}
-
-/** Converts between offsets and positions in a text, using YAML's line endings. */
-export class TextLines {
-  readonly #starts: readonly number[];
-  readonly #file: string;
-
-  constructor(text: string, file: string) {
-    this.#starts = [0, ...Array.from(text.matchAll(/\r\n|\n|\r/g), (m) => m.index + m[0].length)];
-    this.#file = file;
-  }
-
-  offsetOf({ line, column }: SourcePosition): number {
-    return (this.#starts[line - 1] ?? 0) + column - 1;
-  }
-
-  positionAt(offset: number): SourcePosition {
-    const line = Math.max(partitionPoint(this.#starts, (start) => start > offset) - 1, 0);
-    return { file: this.#file, line: line + 1, column: offset - (this.#starts[line] ?? 0) + 1 };
-  }
 }

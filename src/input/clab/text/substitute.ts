@@ -1,7 +1,8 @@
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
-import { TextLines, MappedTextBuilder, type MappedText } from './mapped-text.ts';
+import { MappedTextBuilder, type MappedText } from './mapped-text.ts';
 import { lexVariables, type SubstitutionToken, type SubstitutionOperator } from './substitute-lexer.ts';
 
 export interface SubstitutedText extends MappedText {

@@ -1,7 +1,8 @@
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import { compareText } from '../../../base/collections/lists.ts';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { TextLines, MappedTextBuilder } from './mapped-text.ts';
+import { MappedTextBuilder } from './mapped-text.ts';
 import type { MappedText } from './mapped-text.ts';
 import { isTruthy, MissingValueError, formatTemplateValue, templateFunctions } from './template-functions.ts';
 import type { TemplateValue } from './template-functions.ts';

@@ -1,5 +1,5 @@
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import type { SourcePosition } from '../../../base/errors/chaos-error.ts';
-import { TextLines } from '../../clab/text/mapped-text.ts';
 import { interpolate, type VariableLookup } from './interpolate.ts';
 import type { ProjectSources } from './sources.ts';
 import { get, getText, type Value } from './value.ts';

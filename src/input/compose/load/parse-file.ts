@@ -1,8 +1,9 @@
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import { ChaosError, type SourcePosition } from '../../../base/errors/chaos-error.ts';
 import type { YamlMapping, YamlNode, YamlNodeRef, YamlScalar } from '../../scenario/yaml/yaml-node.ts';
 import { readYaml } from '../../scenario/yaml/yaml.ts';
 import { parseGoInteger, parseGoNumber } from '../../clab/text/go-scalars.ts';
-import { TextLines, type MappedText } from '../../clab/text/mapped-text.ts';
+import type { MappedText } from '../../clab/text/mapped-text.ts';
 import { relaxYaml } from '../../clab/text/relax-yaml.ts';
 import { interpolate } from './interpolate.ts';
 import type { FileScope, ProjectSources } from './sources.ts';

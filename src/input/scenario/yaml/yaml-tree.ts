@@ -1,4 +1,5 @@
 import { EVENT_ID, SCALAR_STYLE, getScalarValue, parseEvents, type Event, type ScalarEvent } from 'js-yaml';
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import { getDecimalCommaHint } from '../quantity-format.ts';
 import { resolvePlainScalar } from './yaml-node.ts';
 import type { YamlMapping, YamlNode, YamlScalar, YamlSequence, YamlNodeRef } from './yaml-node.ts';
@@ -152,7 +153,7 @@ class YamlTreeBuilder {
       size += 1 + this.#sizeOf(value.node);
       const existing = mapping.entries.get(name);
       if (existing !== undefined && !existing.merged) {
-        const line = this.#text.slice(0, existing.keyOffset).split(/\r\n|\n|\r/u).length;
+        const { line } = new TextLines(this.#text, '').positionAt(existing.keyOffset);
         throw new YamlParseError(key.offset, `duplicate key '${name}' (first used on line ${line})`);
       }
       mapping.entries.set(name, { ...value, keyOffset: key.offset, merged: false });

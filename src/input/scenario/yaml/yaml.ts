@@ -1,10 +1,10 @@
 import { YAMLException } from 'js-yaml';
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import { ChaosError, type SourcePosition } from '../../../base/errors/chaos-error.ts';
 import { formatSize } from '../quantity-format.ts';
 import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
 import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
 import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
-import { partitionPoint } from '../../../base/collections/partition-point.ts';
 
 /** The keys and indexes from the root, such as `['timeline', 0, 'impair']`. */
 export type YamlPath = readonly PropertyKey[];
@@ -64,19 +64,19 @@ export interface YamlDocument {
 export function readYaml(text: string, file: string, options: YamlOptions = {}): YamlDocument {
   const { maxBytes = 16 * 2 ** 20, maxExpansion = 500_000, yaml11Booleans = false, merge, isStream = false } = options;
   const source = text.startsWith('\uFEFF') ? text.slice(1) : text;
-  const lines = new LineIndex(source, file);
+  const lines = new TextLines(source, file);
   if (source.length > maxBytes) {
-    throw yamlError(lines.getPosition(0), `the file is larger than ${formatSize(maxBytes)}`);
+    throw yamlError(lines.positionAt(0), `the file is larger than ${formatSize(maxBytes)}`);
   }
   try {
     const keepMerges = merge !== undefined;
     const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges, isStream });
     return new TreeDocument(lines, merge === undefined ? root : merge(root));
   } catch (error) {
-    if (error instanceof YamlParseError) throw yamlError(lines.getPosition(error.offset), error.message, error.hint);
+    if (error instanceof YamlParseError) throw yamlError(lines.positionAt(error.offset), error.message, error.hint);
     if (!(error instanceof YAMLException)) throw error;
     const { offset, message, hint } = explainSyntaxError(source, error.mark?.position ?? 0, error.reason);
-    throw yamlError(lines.getPosition(offset), message, hint);
+    throw yamlError(lines.positionAt(offset), message, hint);
   }
 }
 
@@ -87,40 +87,17 @@ function yamlError(position: SourcePosition, message: string, hint?: string): Ch
   });
 }
 
-class LineIndex {
-  readonly source: string;
-  readonly file: string;
-  readonly #lineStarts: number[] = [0];
-
-  constructor(source: string, file: string) {
-    this.source = source;
-    this.file = file;
-    for (const match of source.matchAll(/\r\n|\n|\r/g)) {
-      this.#lineStarts.push(match.index + match[0].length);
-    }
-  }
-
-  getPosition(offset: number): SourcePosition {
-    const index = Math.max(0, partitionPoint(this.#lineStarts, (start) => start > offset) - 1);
-    return {
-      file: this.file,
-      line: index + 1,
-      column: offset - (this.#lineStarts[index] ?? 0) + 1,
-    };
-  }
-}
-
 class TreeDocument implements YamlDocument {
   readonly file: string;
   readonly text: string;
   readonly value: unknown;
   readonly root: YamlNodeRef;
-  readonly #lines: LineIndex;
+  readonly #lines: TextLines;
 
-  constructor(lines: LineIndex, root: YamlNodeRef) {
+  constructor(lines: TextLines, root: YamlNodeRef) {
     this.#lines = lines;
     this.file = lines.file;
-    this.text = lines.source;
+    this.text = lines.text;
     this.root = root;
     this.value = toValue(root.node, new Map());
   }
@@ -128,7 +105,7 @@ class TreeDocument implements YamlDocument {
   positionOf(path: YamlPath, part: 'key' | 'value' = 'value'): SourcePosition {
     const { ref, entry, found } = this.#find(path);
     const atKey = entry !== undefined && (part === 'key' || !found);
-    return this.#lines.getPosition(atKey ? entry.keyOffset : ref.offset);
+    return this.#lines.positionAt(atKey ? entry.keyOffset : ref.offset);
   }
 
   has(path: YamlPath): boolean {
@@ -142,7 +119,7 @@ class TreeDocument implements YamlDocument {
     let writtenIndex = index;
     for (; node.origin !== undefined; node = node.origin.node) writtenIndex = node.origin.toWrittenIndex(writtenIndex);
     const { start, end, text } = node;
-    return this.#lines.getPosition(start + toSourceIndex(this.text.slice(start, end), text, writtenIndex));
+    return this.#lines.positionAt(start + toSourceIndex(this.text.slice(start, end), text, writtenIndex));
   }
 
   originalTextOf(path: YamlPath): string | undefined {

@@ -2,7 +2,7 @@ import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync }
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { attempt } from '../../../base/errors/catch-error.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { decodeText } from '../../../base/linux/fs/decode-text.ts';
+import { decodeText, getEncoding } from '../../../base/linux/fs/decode-text.ts';
 import { toFileError } from '../../../base/linux/fs/file-error.ts';
 import {
   listNodesWithSetup,
@@ -137,10 +137,10 @@ function normalizeText(target: string, file: string): { readonly format: string;
   const bytes = readFileSync(file);
   const text = attempt(() => decodeText(bytes, file));
   if (!isTextByName && text?.startsWith(SHEBANG) !== true) return undefined;
-  if (text === undefined) return { format: 'in an encoding other than UTF-8 (perhaps Latin-1)' };
+  if (text === undefined) return { format: 'in an encoding other than UTF-8' };
   const unixText = text.replaceAll(/\r\n?/gu, '\n');
   if (bytes.equals(Buffer.from(unixText))) return undefined;
-  const isUtf8 = bytes.includes(Buffer.from(text.slice(0, 8))) && !bytes.includes(0);
+  const isUtf8 = getEncoding(bytes) === 'utf-8';
   const originalFormat = [
     ...(isUtf8 ? [] : ['as UTF-16']),
     ...(isUtf8 && bytes[0] === 0xef && bytes[1] === 0xbb ? ['with a byte-order mark'] : []),

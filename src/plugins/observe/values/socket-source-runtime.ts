@@ -133,8 +133,7 @@ export function openTcpSource(
       try {
         socket = connectTcpFrom(node, addresses.resolve(node.name, params));
         const response = new ResponseText();
-        response.add(await exchange(socket, params));
-        response.end();
+        response.add(await exchange(socket, params), true);
         return read(response.text, params.until === undefined);
       } catch (error) {
         const poll = classifyError(error, params.port);

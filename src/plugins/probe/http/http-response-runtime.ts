@@ -127,7 +127,6 @@ export function decodeHttpBody({ received, headers }: HttpResponse): DecodedBody
     }
   }
   const responseText = new ResponseText(headers['content-type']);
-  responseText.add(data);
-  if (!isTruncated) responseText.end();
+  responseText.add(data, !isTruncated);
   return { text: responseText.text, isTruncated, hasKnownCharset: responseText.hasKnownCharset };
 }

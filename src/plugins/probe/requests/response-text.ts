@@ -8,12 +8,13 @@ export class ResponseText {
   /** False if the declared charset is unknown. The text is then decoded as UTF-8. */
   readonly hasKnownCharset: boolean;
   readonly #decoder: InstanceType<typeof TextDecoder>;
-  #decodedText: string | null = '';
+  #decodedText: string | undefined = '';
   #latin1Text = '';
 
   /** @param contentType an HTTP Content-Type, such as 'text/html; charset=iso-8859-1' */
   constructor(contentType = '') {
-    const decoder = createDecoder(/;\s*charset="?([^";\s]+)/iu.exec(contentType)?.[1]);
+    const charset = /;\s*charset="?([^";\s]+)/iu.exec(contentType)?.[1];
+    const decoder = attempt(() => new TextDecoder(charset, { fatal: true }));
     this.hasKnownCharset = decoder !== undefined;
     this.#decoder = decoder ?? new TextDecoder('utf-8', { fatal: true });
   }
@@ -22,26 +23,11 @@ export class ResponseText {
     return this.#decodedText ?? this.#latin1Text;
   }
 
-  add(data: Uint8Array): void {
-    this.#latin1Text += Buffer.from(data).toString('latin1');
-    try {
-      // A character may be split across two chunks.
-      if (this.#decodedText !== null) this.#decodedText += this.#decoder.decode(data, { stream: true });
-    } catch {
-      this.#decodedText = null;
-    }
+  /** @param isLast whether the response ends here; an incomplete last character is then invalid data */
+  add(data: Buffer, isLast = false): void {
+    this.#latin1Text += data.toString('latin1');
+    const decoded = this.#decodedText;
+    if (decoded === undefined) return;
+    this.#decodedText = attempt(() => decoded + this.#decoder.decode(data, { stream: !isLast }));
   }
-
-  /** Marks the end of the response. An incomplete last character is then invalid data. */
-  end(): void {
-    try {
-      if (this.#decodedText !== null) this.#decodedText += this.#decoder.decode();
-    } catch {
-      this.#decodedText = null;
-    }
-  }
-}
-
-function createDecoder(charset = 'utf-8'): InstanceType<typeof TextDecoder> | undefined {
-  return attempt(() => new TextDecoder(charset, { fatal: true }));
 }

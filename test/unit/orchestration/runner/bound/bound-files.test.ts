@@ -27,7 +27,7 @@ describe('bound configuration files', () => {
     ['with Windows line endings', Buffer.from(WINDOWS)],
     ['with a byte-order mark and with Windows line endings', Buffer.from(`\uFEFF${WINDOWS}`)],
     ['as UTF-16 and with Windows line endings', Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le')],
-    ['as UTF-16', Buffer.from(TEXT, 'utf16le')],
+    ['as UTF-16', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
   ]) {
     it(`normalizes a file that is saved ${how}`, () => {
       const result = normalize(bytes, '/etc/keepalived/keepalived.conf');
@@ -39,7 +39,7 @@ describe('bound configuration files', () => {
   it('leaves a file in another encoding unchanged, with a warning', () => {
     const latin1 = Buffer.from(TEXT, 'latin1');
     const result = normalize(latin1, '/etc/frr/frr.conf');
-    assert.match(result.notice, /^in an encoding other than UTF-8 .*; the node receives it unchanged$/);
+    assert.match(result.notice, /^in an encoding other than UTF-8; the node receives it unchanged$/);
     assert.deepEqual(result.bytes, latin1);
   });
 
