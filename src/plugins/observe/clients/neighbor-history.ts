@@ -47,11 +47,13 @@ export class NeighborHistory<Row extends NeighborRow> {
   #respondedNs = -Infinity;
   /** Whether the stored rows plus the later log lines describe the table completely. */
   #isKnown = false;
+  /** Whether the last report had no table. */
   #isUnresponsive = false;
   /** Set while only the daemon's silence has made a known table unknown. */
   #isOnlySilent = false;
   #lostSinceNs: number | undefined;
-  #needsRecheck = false;
+  /** Set after a first response that the log does not explain. A second one counts as an unlogged change. */
+  #isRechecking = false;
   /** False if the log cannot be used. Changes are then found only by polling, and are timestamped at the poll. */
   hasReliableLog = true;
   /** True if the daemon's wall clock may jump. */
@@ -65,7 +67,7 @@ export class NeighborHistory<Row extends NeighborRow> {
   }
 
   get needsQuery(): boolean {
-    return this.#changesSinceQuery.length > 0 || this.#needsRecheck || this.#lostSinceNs !== undefined;
+    return this.#changesSinceQuery.length > 0 || this.#isRechecking || this.#lostSinceNs !== undefined;
   }
 
   onLine(line: string, tNs: number): void {
@@ -94,9 +96,12 @@ export class NeighborHistory<Row extends NeighborRow> {
     // The response may be older or newer than these lines.
     if (this.#changesSinceQuery.length > 0) return;
     const isUnexpected = this.#isKnown && this.#isUnexpected(response);
-    // Query again first. A daemon flushes its log when it is next idle, which may be just after it has responded.
-    this.#needsRecheck = isUnexpected && !this.#needsRecheck;
-    if (this.#needsRecheck) return;
+    if (isUnexpected && !this.#isRechecking) {
+      // Query again first. A daemon flushes its log when it is next idle, which may be just after it has responded.
+      this.#isRechecking = true;
+      return;
+    }
+    this.#isRechecking = false;
     if (isUnexpected) this.#onUnloggedChange();
     this.#acceptResponse(response, tNs);
     this.#flapDetector.onResponse(response, tNs);
@@ -128,12 +133,12 @@ export class NeighborHistory<Row extends NeighborRow> {
 
   /** Reports the pending changes from the log lines alone, because no response will arrive. */
   flush(): void {
-    if (this.#needsRecheck) this.#markUnknown(this.#reportedNs);
+    if (this.#isRechecking) this.#markUnknown(this.#reportedNs);
     if (this.#lostSinceNs !== undefined) this.#markUnknown(this.#lostSinceNs);
     this.#replay([...this.#changesBeforeQuery.splice(0), ...this.#changesSinceQuery.splice(0)], []);
     const unassigned = this.#unassignedChanges.splice(0).find((change) => this.#involvesUpState(change));
     if (unassigned !== undefined) this.#markUnknown(unassigned.tNs);
-    this.#needsRecheck = false;
+    this.#isRechecking = false;
     this.#lostSinceNs = undefined;
   }
 
