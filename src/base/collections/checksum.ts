@@ -6,5 +6,5 @@ export function toChecksum(settings: unknown): string {
     typeof value !== 'object' || value === null || Array.isArray(value)
       ? value
       : Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return (hashText(JSON.stringify(settings, sortKeys)) >>> 0).toString(16);
+  return hashText(JSON.stringify(settings, sortKeys)).toString(16);
 }

@@ -32,7 +32,7 @@ export function addressBytes(address: string): Buffer {
 
 /** Returns the canonical form of an address of 4 or 16 bytes. */
 export function formatAddress(bytes: Buffer): string {
-  return bytes.length === 4 ? bytes.join('.') : canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
+  return bytes.length === 16 ? canonicalAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:')) : bytes.join('.');
 }
 
 /** Returns an IPv4 address as a number, or undefined if the text is not an IPv4 address. */

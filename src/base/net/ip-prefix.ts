@@ -1,4 +1,4 @@
-import { addressBytes, formatAddress, formatIpv4, getIpFamily, parseIpv4 } from './ip-address.ts';
+import { type IpFamily, addressBytes, formatAddress, formatIpv4, getIpFamily, parseIpv4 } from './ip-address.ts';
 
 /** Returns the network in canonical form: '10.0.0.0/24' for '10.0.0.7/24', and '10.0.0.7/32' for '10.0.0.7'. */
 export function toNetworkPrefix(address: string, length: number = getPrefixLength(address)): string {
@@ -45,6 +45,25 @@ export function isValidPrefix(text: string): boolean {
   if (getIpFamily(address) === 'ipv6') return Number(length) <= 128 && URL.canParse(`http://[${address}]`);
   const number = parseIpv4(address);
   return number !== undefined && formatIpv4(number) === address && Number(length) <= 32;
+}
+
+/** Checks for an address without a prefix length or zone. */
+export function isIpAddress(text: string, family: IpFamily = getIpFamily(text)): boolean {
+  return getIpFamily(text) === family && isValidPrefix(`${text}/0`);
+}
+
+/** Returns an address as a number. A prefix length is ignored. */
+export function addressToInteger(address: string): bigint {
+  return BigInt(`0x${addressBytes(toHostAddress(address)).toString('hex')}`);
+}
+
+export function integerToAddress(integer: bigint, family: IpFamily): string {
+  return formatAddress(Buffer.from(integer.toString(16).padStart(family === 'ipv4' ? 8 : 32, '0'), 'hex'));
+}
+
+/** Returns the number of addresses in a prefix. */
+export function countAddresses(prefix: string): bigint {
+  return 1n << BigInt(getPrefixLength(toHostAddress(prefix)) - getPrefixLength(prefix));
 }
 
 /** Returns '10.0.0.255' for '10.0.0.7/24'. IPv6 networks, /31 and /32 have no broadcast address. */

@@ -1,5 +1,5 @@
-import { addressBytes, formatAddress, getIpFamily, type IpFamily } from './ip-address.ts';
-import { getPrefixLength, hasHostBits, isValidPrefix, toHostAddress } from './ip-prefix.ts';
+import { getIpFamily, type IpFamily } from './ip-address.ts';
+import { addressToInteger, countAddresses, integerToAddress, hasHostBits, isValidPrefix } from './ip-prefix.ts';
 
 /** The default prefixes fill 198.18.0.0/15, which is reserved for benchmarks and not routed on the Internet. */
 export const MAX_PREFIX_COUNT = 131_072;
@@ -7,13 +7,13 @@ export const DEFAULT_FIRST_PREFIX = '198.18.0.0/32';
 
 const ADDRESS_BITS = { ipv4: 32, ipv6: 128 } as const;
 /** The first multicast address. */
-const UNICAST_END = { ipv4: toInteger('224.0.0.0'), ipv6: toInteger('ff00::') } as const;
+const UNICAST_END = { ipv4: addressToInteger('224.0.0.0'), ipv6: addressToInteger('ff00::') } as const;
 
 /** Returns what was expected instead, if `count` prefixes cannot start with this one. */
 export function checkFirstPrefix(first: string, count: number): string | undefined {
   if (!isValidPrefix(first) || hasHostBits(first)) return 'a prefix without host bits, such as 10.128.0.0/24';
   const family = getIpFamily(first);
-  const end = toInteger(first) + BigInt(count) * countAddresses(first);
+  const end = addressToInteger(first) + BigInt(count) * countAddresses(first);
   return end <= UNICAST_END[family] ? undefined : `a prefix from which ${count} fit below the multicast addresses`;
 }
 
@@ -29,7 +29,7 @@ export class PrefixRange {
   constructor(first: string, count: number) {
     this.family = getIpFamily(first);
     this.count = count;
-    this.#start = toInteger(first);
+    this.#start = addressToInteger(first);
     this.#step = countAddresses(first);
     this.#firstHost = this.#start + (this.#step > 1n ? 1n : 0n);
   }
@@ -40,7 +40,7 @@ export class PrefixRange {
 
   /** Returns the first host address of a prefix. */
   getHost(index: number): string {
-    return this.#formatAddress(this.#firstHost + BigInt(index) * this.#step);
+    return integerToAddress(this.#firstHost + BigInt(index) * this.#step, this.family);
   }
 
   /** Returns the indexes [from, to) of the prefixes whose first host lies in this network. */
@@ -48,7 +48,7 @@ export class PrefixRange {
     if (getIpFamily(network) !== this.family) return [0, 0];
     const countBelow = (address: bigint): number =>
       address <= this.#firstHost ? 0 : Math.min(this.count, Number((address - this.#firstHost - 1n) / this.#step) + 1);
-    const start = toInteger(network);
+    const start = addressToInteger(network);
     return [countBelow(start), countBelow(start + countAddresses(network))];
   }
 
@@ -66,18 +66,6 @@ export class PrefixRange {
   }
 
   #formatPrefix(start: bigint, size: bigint): string {
-    return `${this.#formatAddress(start)}/${ADDRESS_BITS[this.family] + 1 - size.toString(2).length}`;
+    return `${integerToAddress(start, this.family)}/${ADDRESS_BITS[this.family] + 1 - size.toString(2).length}`;
   }
-
-  #formatAddress(address: bigint): string {
-    return formatAddress(Buffer.from(address.toString(16).padStart(ADDRESS_BITS[this.family] / 4, '0'), 'hex'));
-  }
-}
-
-function toInteger(prefix: string): bigint {
-  return BigInt(`0x${addressBytes(toHostAddress(prefix)).toString('hex')}`);
-}
-
-function countAddresses(prefix: string): bigint {
-  return 1n << BigInt(ADDRESS_BITS[getIpFamily(prefix)] - getPrefixLength(prefix));
 }

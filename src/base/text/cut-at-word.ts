@@ -6,3 +6,10 @@ export function cutAtWord(text: string, maxLength: number): string {
     .replace(/(?:^|(?<=[\s"']))[^\s"']*$/u, '')
     .slice(0, maxLength)}…`;
 }
+
+/** Shortens a text to `maxLength` characters, including the ellipsis. It never splits a surrogate pair. */
+export function truncate(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  const characters = Array.from(text);
+  return characters.length <= maxLength ? text : `${characters.slice(0, maxLength - 1).join('')}…`;
+}

@@ -1,3 +1,5 @@
+import { joinFirst } from '../collections/lists.ts';
+
 /**
  * Number and text formatting shared by all reports. It ignores the locale, so that golden files match on every machine.
  */
@@ -41,8 +43,9 @@ export function formatDecimal(value: number, decimals: number): string {
   return short === '-0' ? '0' : short;
 }
 
-/** Joins items as 'a', 'a and b' or 'a, b and c'. */
-export function formatList(items: readonly string[]): string {
+/** Joins items as 'a', 'a and b' or 'a, b and c'. The items beyond `limit` are counted: 'a, b and 7 more'. */
+export function formatList(items: readonly string[], limit: number = Infinity): string {
+  if (items.length > limit) return joinFirst(items, limit);
   if (items.length <= 1) return items[0] ?? '';
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }

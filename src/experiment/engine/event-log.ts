@@ -1,6 +1,5 @@
 import { createHash, type Hash } from 'node:crypto';
-import { closeSync, fsyncSync, openSync } from 'node:fs';
-import { writeAll } from '../../base/linux/fs/full-disk.ts';
+import { writeFileSync, closeSync, fsyncSync, openSync } from 'node:fs';
 import type { RunEvent, RunEventBody } from '../../model/events/events.ts';
 
 /**
@@ -92,7 +91,7 @@ export class EventLog {
     due.sort((a, b) => a.labNs - b.labNs || a.sequence - b.sequence);
     const events = due.map((buffered) => this.#rebase(buffered));
     const text = events.map((event) => `${JSON.stringify(event)}\n`).join('');
-    if (this.#failure === null) this.#recordFailure(() => writeAll(this.#fd, text));
+    if (this.#failure === null) this.#recordFailure(() => writeFileSync(this.#fd, text));
     this.#hash.update(text);
     for (const event of events) this.#onWritten(event);
   }

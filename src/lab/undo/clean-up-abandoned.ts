@@ -1,7 +1,6 @@
-import { closeSync, constants, existsSync } from 'node:fs';
+import { writeFileSync, closeSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/errors/chaos-error.ts';
-import { writeAll } from '../../base/linux/fs/full-disk.ts';
 import { openOwnedFile } from '../../base/linux/fs/ownership.ts';
 import { removeActiveRun, type ActiveRun } from './active-runs.ts';
 import { endEngineSession } from './end-session.ts';
@@ -39,7 +38,7 @@ function appendLine(path: string, line: string): void {
   const { O_WRONLY, O_APPEND, O_CREAT } = constants;
   const fd = openOwnedFile(path, O_WRONLY | O_APPEND | O_CREAT);
   try {
-    writeAll(fd, `${line}\n`);
+    writeFileSync(fd, `${line}\n`);
   } finally {
     closeSync(fd);
   }

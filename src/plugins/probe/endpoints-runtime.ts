@@ -123,10 +123,3 @@ export function listInterfaceAddresses(lab: StartedLab, name: string, vrf?: stri
 function isUsable({ address }: { readonly address: CidrAddress }): boolean {
   return !/^(127\.|::1\/|fe80:)/.test(address);
 }
-
-/** Returns the 32-bit FNV-1a hash, which is the same in every run. */
-export function fnv1a(text: string): number {
-  let value = 0x811c9dc5;
-  for (const byte of Buffer.from(text)) value = Math.imul(value ^ byte, 0x01000193) >>> 0;
-  return value;
-}

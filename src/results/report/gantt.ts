@@ -1,3 +1,4 @@
+import { truncate } from '../../base/text/cut-at-word.ts';
 import { maxOf } from '../../base/collections/lists.ts';
 import { appendTo } from '../../base/collections/maps.ts';
 import { uniteSpans } from '../check/time-spans.ts';
@@ -90,8 +91,7 @@ function escapeLabel(name: string): string {
   const text = name
     .replaceAll(/\s+/gu, ' ')
     .replaceAll(/%%+|[:;#<>"`{}\\]/gu, (found) => LOOKALIKE_CHARACTERS[found.slice(0, 2)] ?? '');
-  const characters = Array.from(text);
-  return characters.length <= LIMITS.characters ? text : `${characters.slice(0, LIMITS.characters - 1).join('')}…`;
+  return truncate(text, LIMITS.characters);
 }
 
 /** Uses a date without a daylight saving change, because Mermaid parses and shows local time. */

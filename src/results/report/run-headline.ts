@@ -43,8 +43,7 @@ function shortenName(name: string): string {
 
 function formatFailedNames({ checks }: Report): string {
   const names = checks.filter(({ outcome }) => outcome === 'fail').map(({ name }) => `"${shortenName(name)}"`);
-  const more = names.length > MAX_NAMED_CHECKS ? [`${names.length - MAX_NAMED_CHECKS} more`] : [];
-  return formatList([...names.slice(0, MAX_NAMED_CHECKS), ...more]);
+  return formatList(names, MAX_NAMED_CHECKS);
 }
 
 /** The answer of such a run usually describes damage, so a report must say first why the run passes. */

@@ -42,7 +42,7 @@ export function traceSignals(
     const feature = hashText(`${name}=${toBucket(value)}`);
     if (combinations.size < MAX_FEATURES) {
       combinations.add(feature);
-      for (const other of changed.values()) combinations.add((feature + other) | 0);
+      for (const other of changed.values()) combinations.add((feature + other) >>> 0);
     }
     if (value !== initial.get(name) && changed.size < MAX_PAIRED_SIGNALS) changed.set(name, feature);
     if (!isTotal) getOrCreate(firstTimesMs, feature, () => Math.ceil(atNs / NS_PER_MS));

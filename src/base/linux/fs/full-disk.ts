@@ -1,4 +1,4 @@
-import { writeFileSync, writeSync, type WriteFileOptions } from 'node:fs';
+import { writeFileSync, type WriteFileOptions } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Returns true if the disk is full or the user's quota is exceeded. */
@@ -14,10 +14,4 @@ export function writeFileWithPathInError(path: string, text: string, options: Wr
   } catch (error) {
     throw error instanceof Error ? Object.assign(error, { path }) : error;
   }
-}
-
-/** Writes the whole text. On a nearly full disk, a single write(2) can be partial without an error. */
-export function writeAll(file: number, text: string): void {
-  const bytes = Buffer.from(text);
-  for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
 }

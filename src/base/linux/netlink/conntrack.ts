@@ -1,8 +1,9 @@
+import { attempt } from '../../errors/catch-error.ts';
+import { formatAddress } from '../../net/ip-address.ts';
 import { sum } from '../../collections/lists.ts';
 import { subscribeToNetlinkGroups } from './events.ts';
 import { NETLINK_FAMILY, withNetlink } from './socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './message.ts';
-import { formatIpBytes } from '../rtnetlink/address.ts';
 
 /**
  * Connection tracking in the calling thread's network namespace. See linux/netfilter/nfnetlink_conntrack.h. Numbers are
@@ -87,12 +88,7 @@ export function countInvalidPackets(): number {
 
 /** Any request makes the kernel load the module, even in a user namespace. Returns false if that fails. */
 export function loadConntrackModule(): boolean {
-  try {
-    countInvalidPackets();
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(countInvalidPackets) !== undefined;
 }
 
 export function decodeConnection({ type, portId, body }: NetlinkMessage): ConnectionMessage {
@@ -119,7 +115,7 @@ export function decodeConnection({ type, portId, body }: NetlinkMessage): Connec
 function sourceAddress(tuple: Buffer | undefined): string {
   const addresses = childAttribute(tuple, CTA_TUPLE_IP);
   const source = childAttribute(addresses, CTA_IP.V6_SRC) ?? childAttribute(addresses, CTA_IP.V4_SRC);
-  return source === undefined ? '' : formatIpBytes(source);
+  return source === undefined ? '' : formatAddress(source);
 }
 
 /** Returns the flow in the opposite direction of a tuple, in the format of `OutgoingFlowMonitor`. */

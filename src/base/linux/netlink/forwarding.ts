@@ -1,6 +1,6 @@
+import { formatAddress } from '../../net/ip-address.ts';
 import { catchError } from '../../errors/catch-error.ts';
 import { readTextOrEmpty } from '../fs/read-or-default.ts';
-import { formatIpBytes } from '../rtnetlink/address.ts';
 import { decodeLink, decodeLinkKind, dumpLinks } from '../rtnetlink/link.ts';
 import { ROUTE_HEADER_BYTES, RTA, RTM_ROUTE } from '../rtnetlink/route.ts';
 import { listTranslatedConnections, type ConnectionMessage } from './conntrack.ts';
@@ -64,7 +64,7 @@ export function listRedirectedConnections(): readonly Pick<ConnectionMessage, 'c
 const IPVS_CONNECTION = /^\S+ +([\da-f:]{8,}) +\S+ +\S+ +\S+ +([\da-f:]{8,}) /gimu;
 
 function parseHexAddress(text: string): string {
-  return formatIpBytes(Buffer.from(text.replaceAll(':', ''), 'hex'));
+  return formatAddress(Buffer.from(text.replaceAll(':', ''), 'hex'));
 }
 
 /** Returns the number of IPv4 and IPv6 packets that the namespace has routed. */

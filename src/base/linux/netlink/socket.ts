@@ -157,9 +157,8 @@ export class NetlinkSocket {
       for (const message of this.#receive()) {
         if (message.type !== NLMSG.ERROR || message.sequence < firstSequence) continue;
         pendingReplies--;
-        const { errno, kernelMessage } = decodeNetlinkError(message);
-        const description = requests[message.sequence - firstSequence]?.description ?? 'netlink';
-        if (errno !== 0) firstError ??= new NetlinkError(description, errno, kernelMessage);
+        if (decodeNetlinkError(message).errno === 0) continue;
+        firstError ??= this.#toError(requests[message.sequence - firstSequence], message);
       }
     }
     if (firstError !== undefined) throw firstError;

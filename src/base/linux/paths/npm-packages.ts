@@ -43,7 +43,7 @@ export function findPackage(name: string, from: string): string | undefined {
 }
 
 /** Returns the paths where Node.js looks for a package, nearest first. */
-function listModulePaths(name: string, from: string): readonly string[] {
+export function listModulePaths(name: string, from: string): readonly string[] {
   const parents = dirname(from) === from ? [] : listModulePaths(name, dirname(from));
   return [join(from, 'node_modules', name), ...parents];
 }

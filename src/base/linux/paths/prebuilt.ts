@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { listModulePaths } from './npm-packages.ts';
 import { archiveCache, packageRoot } from './archive-cache.ts';
 
 /**
@@ -9,10 +9,5 @@ import { archiveCache, packageRoot } from './archive-cache.ts';
 export function findPrebuiltDirectories(part: 'kernel' | 'images', from: string = packageRoot): readonly string[] {
   if (archiveCache !== undefined) return [];
   const name = `chaos-orchestrator-${part}-${process.platform}-${process.arch}`;
-  const found: string[] = [];
-  for (let current = from; ; current = dirname(current)) {
-    const directory = join(current, 'node_modules', name);
-    if (existsSync(directory)) found.push(directory);
-    if (current === dirname(current)) return found;
-  }
+  return listModulePaths(name, from).filter((path) => existsSync(path));
 }

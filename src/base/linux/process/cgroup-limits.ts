@@ -1,4 +1,5 @@
 import { join, relative } from 'node:path';
+import { parseMountinfo } from '../fs/mountinfo.ts';
 import { minOf } from '../../collections/lists.ts';
 import { readTextOrEmpty } from '../fs/read-or-default.ts';
 
@@ -40,13 +41,8 @@ function remainingInCgroup(controller: CgroupController, directory: string): num
  * @param mounts the content of /proc/PID/mountinfo
  */
 export function cgroupAncestry(controller: string, groups: string, mounts: string): readonly string[] {
-  const mounted = mounts.split('\n').map((line) => {
-    const [mountFields = '', fileSystemFields = ''] = line.split(' - ');
-    const [, , , root = '', mountPoint = ''] = mountFields.split(' ');
-    const [type = '', , options = ''] = fileSystemFields.split(' ');
-    return { root, mountPoint, type, controllers: options.split(',') };
-  });
-  const v1Mount = mounted.find(({ type, controllers }) => type === 'cgroup' && controllers.includes(controller));
+  const mounted = parseMountinfo(mounts);
+  const v1Mount = mounted.find(({ type, options }) => type === 'cgroup' && options.includes(controller));
   const mount = v1Mount ?? mounted.find(({ type }) => type === 'cgroup2');
   if (mount === undefined) return [];
   const group = groups

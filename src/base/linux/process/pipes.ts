@@ -62,13 +62,6 @@ export async function waitForStdout(child: OutputPipes): Promise<'closed' | 'hel
 
 /** Waits until no process holds the child's output pipes open. */
 async function waitForOutputClose(child: OutputPipes): Promise<void> {
-  await Promise.all(
-    [child.stdout, child.stderr].map(
-      (stream) =>
-        new Promise<void>((resolve) => {
-          if (stream === null || stream.closed) resolve();
-          else stream.once('close', resolve);
-        }),
-    ),
-  );
+  const open = [child.stdout, child.stderr].filter((stream) => stream?.closed === false);
+  await Promise.all(open.map((stream) => new Promise((resolve) => stream?.once('close', resolve))));
 }

@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readOrDefault, readTextOrEmpty } from '../fs/read-or-default.ts';
@@ -18,6 +19,14 @@ export function readProcLink(pid: number, name: string): string {
 export function readStatusField(pid: number, name: string): readonly string[] {
   const line = new RegExp(`^${name}:(.*)$`, 'mu').exec(readProcFile(pid, 'status'))?.[1] ?? '';
   return line.split(/\s+/u).filter((value) => value !== '');
+}
+
+export type SignalMask = 'SigPnd' | 'ShdPnd' | 'SigBlk' | 'SigIgn' | 'SigCgt';
+
+/** Looks up a signal in one of the masks of /proc/<pid>/status. */
+export function isInSignalMask(pid: number, mask: SignalMask, signal: NodeJS.Signals): boolean {
+  const bits = BigInt(`0x${readStatusField(pid, mask)[0] ?? '0'}`);
+  return ((bits >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
 /**

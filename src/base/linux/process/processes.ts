@@ -1,11 +1,10 @@
 import { fstatSync, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
-import { constants } from 'node:os';
 import { join } from 'node:path';
 import { catchError } from '../../errors/catch-error.ts';
 import { sumBy } from '../../collections/lists.ts';
 import { readOrDefault, readTextOrEmpty } from '../fs/read-or-default.ts';
 import { listSocketInodes, listTcpListeners } from '../socket/listening-sockets.ts';
-import { readProcFile, splitStatFields } from './process-details.ts';
+import { isInSignalMask, readProcFile, splitStatFields } from './process-details.ts';
 
 /** A process from /proc. `startTicks` distinguishes it from a later process with the same pid. */
 export interface ProcessInfo {
@@ -96,22 +95,17 @@ export function processTreeCpuMs(root: number): number {
 
 /** From linux/sched.h. */
 const PF_EXITING = 4;
-/** The bit for SIGKILL in a signal set. */
-const SIGKILL_BIT = 1n << 8n;
 
 /** Returns true if the process is exiting or has a pending SIGKILL. */
 export function isExiting({ pid }: Pick<ProcessInfo, 'pid'>): boolean {
   const flags = Number(splitStatFields(readProcFile(pid, 'stat'))[6] ?? PF_EXITING);
   if ((flags & PF_EXITING) !== 0) return true;
-  const pending = [...readProcFile(pid, 'status').matchAll(/^(?:Sig|Shd)Pnd:\s+([0-9a-f]+)$/gm)];
-  return pending.some(([, signals = '0']) => (BigInt(`0x${signals}`) & SIGKILL_BIT) !== 0n);
+  return isInSignalMask(pid, 'SigPnd', 'SIGKILL') || isInSignalMask(pid, 'ShdPnd', 'SIGKILL');
 }
 
 /** Returns true if the process has a handler for this signal. */
 export function handlesSignal(pid: number, signal: NodeJS.Signals): boolean {
-  const status = readProcFile(pid, 'status');
-  const caught = BigInt(`0x${/^SigCgt:\s+([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
-  return ((caught >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
+  return isInSignalMask(pid, 'SigCgt', signal);
 }
 
 /** Returns true if the process is stopped by a signal or frozen by cgroup v2 (cgroups(7)). */

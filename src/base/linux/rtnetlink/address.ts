@@ -1,3 +1,4 @@
+import { formatAddress } from '../../net/ip-address.ts';
 import {
   decodeAttributes,
   NLM_F,
@@ -63,29 +64,10 @@ export function decodeAddress(message: NetlinkMessage): AddressMessage {
   const attributes = decodeAttributes(body, 8);
   // On a point-to-point link, IFA_ADDRESS is the peer's address.
   const bytes = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(4);
-  const text = formatIpBytes(bytes);
+  const text = formatAddress(bytes);
   return {
     index: body.readUInt32LE(4),
     present: message.type === RTM_ADDRESS.NEW,
     address: `${text}/${body.readUInt8(1)}`,
   };
-}
-
-/** Formats an IPv4 or IPv6 address, depending on its length. */
-export function formatIpBytes(bytes: Buffer): string {
-  return bytes.length === 16 ? formatIpv6Bytes(bytes) : bytes.join('.');
-}
-
-/** Follows RFC 5952: the longest run of two or more zero groups becomes '::', and the first run wins a tie. */
-export function formatIpv6Bytes(bytes: Buffer): string {
-  const groups = Array.from({ length: 8 }, (_, k) => bytes.readUInt16BE(2 * k).toString(16));
-  let best = { start: -1, length: 1 };
-  for (let start = 0; start < 8; start++) {
-    let length = 0;
-    while (groups[start + length] === '0') length++;
-    if (length > best.length) best = { start, length };
-  }
-  if (best.start < 0) return groups.join(':');
-  const head = groups.slice(0, best.start).join(':');
-  return `${head}::${groups.slice(best.start + best.length).join(':')}`;
 }

@@ -1,9 +1,10 @@
+import { formatAddress } from '../../net/ip-address.ts';
 import { formatMac } from '../../net/mac-address.ts';
 import type { BondMember, BridgeVlan, NetworkDevice, DeviceType, IpSettings } from '../../net/node-network.ts';
 import { BR_STATE_FORWARDING } from '../../net/protocol-numbers.ts';
 import { repeatedAttribute, type NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { decodeAddress, dumpAddressesRequest, formatIpBytes } from './address.ts';
+import { decodeAddress, dumpAddressesRequest } from './address.ts';
 import { IFLA, IFLA_INFO, IFLA_VLAN } from './link.ts';
 import { AD_INFO, BOND, IFF, MEMBER, readRawLinks, type RawLink } from './raw-link.ts';
 import { AF } from '../socket/socket-options.ts';
@@ -197,7 +198,7 @@ function decodeVxlan(data: NetlinkAttributes): DeviceType | { readonly unsupport
     vni: data.number(VXLAN.ID),
     port: data.bytes(VXLAN.PORT).readUInt16BE(0),
     family: isIpv6 ? 'ipv6' : 'ipv4',
-    local: local.length === 0 ? null : formatIpBytes(local),
+    local: local.length === 0 ? null : formatAddress(local),
     lower: data.number(VXLAN.LINK),
     learns: data.number(VXLAN.LEARNING) !== 0,
   };

@@ -1,8 +1,8 @@
+import { formatAddress } from '../../net/ip-address.ts';
 import { formatMac } from '../../net/mac-address.ts';
 import { subscribeToNetlinkGroups } from '../netlink/events.ts';
 import { NETLINK_FAMILY, withNetlink } from '../netlink/socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from '../netlink/message.ts';
-import { formatIpBytes } from './address.ts';
 import { AF } from '../socket/socket-options.ts';
 
 /** Neighbor caches (ARP, IPv6 neighbor discovery) and bridge MAC tables. See rtnetlink(7) and linux/neighbour.h. */
@@ -84,9 +84,9 @@ export function decodeNeighbor({ type, body }: NetlinkMessage): readonly Neighbo
 function decodeRemote(attributes: ReadonlyMap<number, Buffer>): Pick<NeighborMessage, 'remote'> {
   const address = attributes.get(NDA.DST);
   if (address === undefined) return attributes.has(NDA.NH_ID) ? { remote: null } : {};
-  return { remote: [NDA.PORT, NDA.VNI].some((type) => attributes.has(type)) ? null : formatIpBytes(address) };
+  return { remote: [NDA.PORT, NDA.VNI].some((type) => attributes.has(type)) ? null : formatAddress(address) };
 }
 
 function decodeNeighborAddress(family: number, bytes: Buffer = Buffer.alloc(0)): string | null {
-  return family === AF.BRIDGE ? null : formatIpBytes(bytes);
+  return family === AF.BRIDGE ? null : formatAddress(bytes);
 }

@@ -1,3 +1,4 @@
+import { formatAddress } from '../../net/ip-address.ts';
 import { ROUTE_TABLE, type NextHop, type Route } from '../../net/route.ts';
 import {
   align4,
@@ -9,7 +10,6 @@ import {
   type NetlinkRequest,
 } from '../netlink/message.ts';
 import { NETLINK_OPTION, setNetlinkOption, type NetlinkSocket } from '../netlink/socket.ts';
-import { formatIpBytes } from './address.ts';
 import { AF } from '../socket/socket-options.ts';
 
 /** Routes: rtnetlink(7), linux/rtnetlink.h. */
@@ -163,7 +163,7 @@ export function isDiscardType(type: number): boolean {
 /** Returns the destination prefix of a route or rule. */
 export function decodeDestinationPrefix(body: Buffer, attributes: ReadonlyMap<number, Buffer>): string {
   const unspecifiedAddress = Buffer.alloc(body.readUInt8(0) === AF.INET ? 4 : 16);
-  return `${formatIpBytes(attributes.get(RTA.DST) ?? unspecifiedAddress)}/${body.readUInt8(1)}`;
+  return `${formatAddress(attributes.get(RTA.DST) ?? unspecifiedAddress)}/${body.readUInt8(1)}`;
 }
 
 /** Returns undefined for other messages, and for the link-local and multicast routes that every IPv6 interface has. */
@@ -228,5 +228,5 @@ function* decodeHops(payload: Buffer): Generator<RawHop> {
 function toNextHop({ ifindex, attributes }: RawHop): NextHop {
   // RTA_VIA holds a gateway of the other address family, after a two-byte family number.
   const gateway = attributes.get(RTA.GATEWAY) ?? attributes.get(RTA.VIA)?.subarray(2);
-  return { ifindex, gateway: gateway === undefined ? null : formatIpBytes(gateway) };
+  return { ifindex, gateway: gateway === undefined ? null : formatAddress(gateway) };
 }

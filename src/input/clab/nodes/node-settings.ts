@@ -206,33 +206,10 @@ class NodeSettingsReader {
   }
 }
 
-const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
-  '': 1,
-  b: 1,
-  k: 1e3,
-  kb: 1e3,
-  m: 1e6,
-  mb: 1e6,
-  g: 1e9,
-  gb: 1e9,
-  t: 1e12,
-  tb: 1e12,
-  ki: 2 ** 10,
-  kib: 2 ** 10,
-  mi: 2 ** 20,
-  mib: 2 ** 20,
-  gi: 2 ** 30,
-  gib: 2 ** 30,
-  ti: 2 ** 40,
-  tib: 2 ** 40,
-};
-
 /** Implements go-humanize's `ParseBytes`. Units are decimal unless they contain an `i`. */
 export function parseByteSize(text: string): number | undefined {
-  const [, digits, unit = ''] = /^([\d.,]+)\s*([A-Za-z]*)$/.exec(text.trim()) ?? [];
-  const factor = BYTES_PER_UNIT[unit.toLowerCase()];
+  const [, digits, prefix = '', binary] = /^([\d.,]+)\s*(?:([kmgt])(i)?)?b?$/i.exec(text.trim()) ?? [];
+  const exponent = ['', 'k', 'm', 'g', 't'].indexOf(prefix.toLowerCase());
   const number = Number(digits?.replaceAll(',', ''));
-  return digits === undefined || factor === undefined || !Number.isFinite(number)
-    ? undefined
-    : Math.trunc(number * factor);
+  return Number.isFinite(number) ? Math.trunc(number * (binary === undefined ? 1000 : 1024) ** exponent) : undefined;
 }

@@ -1,3 +1,4 @@
+import { attempt } from '../../../base/errors/catch-error.ts';
 import { TextLines } from '../../../base/errors/text-lines.ts';
 import { ChaosError, type SourcePosition } from '../../../base/errors/chaos-error.ts';
 import type { YamlMapping, YamlNode, YamlNodeRef, YamlScalar } from '../../scenario/yaml/yaml-node.ts';
@@ -33,11 +34,7 @@ export function parseFile(path: string, position: SourcePosition, sources: Proje
     return parse({ text: source, originalOffset: (offset) => offset });
   } catch (error) {
     if (!(error instanceof ChaosError)) throw error;
-    try {
-      return parse(relaxYaml(source));
-    } catch {
-      return sources.fail(...error.problems);
-    }
+    return attempt(() => parse(relaxYaml(source))) ?? sources.fail(...error.problems);
   }
 }
 

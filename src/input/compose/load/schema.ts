@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import { listSectionKeys } from '../key-table.ts';
 import * as is from './rules.ts';
-import { expandCommand, expandHosts, expandMount, expandPort, isIpAddress } from './short-syntax.ts';
+import { expandCommand, expandHosts, expandMount, expandPort } from './short-syntax.ts';
 import { derive, get, getText, itemsOf, mapChildren, withEntries, type Value } from './value.ts';
 
 const { boolean, duration, fields, integer, kept, list, string, strings, then } = is;

@@ -1,19 +1,25 @@
-import { parseIpv4 } from '../../../base/net/ip-address.ts';
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import { reject, rejectType, type Rule } from './rules.ts';
 import { splitShellWords } from './shell-words.ts';
 import { derive, getText, itemsOf, withEntries, type Value } from './value.ts';
 
-const PORT = /^(?:(?:(?:\[(.*)\]|(.*)):)?(?:(\d+)(?:-(\d+))?)?:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp|sctp)?)?$/iu;
+const PORT_ADDRESS = String.raw`\[(?<ipv6>.*)\]|(?<address>.*)`;
+const PUBLISHED_PORTS = String.raw`(?<from>\d+)(?:-(?<to>\d+))?`;
+const TARGET_PORTS = String.raw`(?<first>\d+)(?:-(?<last>\d+))?`;
+const PORT = new RegExp(
+  `^(?:(?:(?:${PORT_ADDRESS}):)?(?:${PUBLISHED_PORTS})?:)?${TARGET_PORTS}(?:/(?<protocol>tcp|udp|sctp)?)?$`,
+  'iu',
+);
 
 /** Expands `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]` into a list with one map per target port. */
 export const expandPort: Rule = (value, { sources }, key) => {
   const text = typeof value.data === 'bigint' ? String(value.data) : getText(value);
-  const [, ipv6, address = ipv6, from, to = from, first, last = first, protocol = 'tcp'] = PORT.exec(text) ?? [];
-  const [count, published] = [Number(last) - Number(first) + 1, Number(to ?? 0) - Number(from ?? 0) + 1];
-  if (
-    !(count > 0 && published > 0 && Math.max(Number(last), Number(to ?? 0)) < 65_536) ||
-    (address && !isIpAddress(address))
-  ) {
+  const groups = PORT.exec(text)?.groups ?? {};
+  const { ipv6, address = ipv6, from, to = from, first, last = first, protocol = 'tcp' } = groups;
+  const count = Number(last) - Number(first) + 1;
+  const published = Number(to ?? 0) - Number(from ?? 0) + 1;
+  const areRangesValid = count > 0 && published > 0 && Math.max(Number(last), Number(to ?? 0)) < 65_536;
+  if (!areRangesValid || (address && !isIpAddress(address))) {
     return rejectType(value, key, '[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL] with ports up to 65535, such as 8080:80');
   }
   if (from !== undefined && count > 1 && count !== published) {
@@ -106,7 +112,3 @@ export const expandHosts: Rule = (value, _scope, key) => {
   );
   return { ...value, data: hosts };
 };
-
-export function isIpAddress(text: string): boolean {
-  return parseIpv4(text) !== undefined || (/^[\da-f:.]+$/iu.test(text) && URL.canParse(`http://[${text}]`));
-}

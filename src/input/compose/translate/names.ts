@@ -1,7 +1,7 @@
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import { canonicalAddress } from '../../../base/net/ip-address.ts';
 import { RESOLVER_ADDRESS, type ContainerNetworking } from '../../../model/topology/container/container-networks.ts';
 import type { DnsSettings } from '../../../model/topology/topology.ts';
-import { isIpAddress } from './subnets.ts';
 import type { ServiceReplica, Translation } from './translation.ts';
 
 interface TranslatedNames extends Pick<ContainerNetworking, 'extraHosts' | 'resolver'> {

@@ -1,6 +1,6 @@
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import type { ComposeNetwork } from '../project.ts';
-import { isIpAddress } from './subnets.ts';
 import type { Translation } from './translation.ts';
 
 export interface NetworkOptions {

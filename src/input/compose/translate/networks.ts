@@ -1,7 +1,7 @@
 import { compareText, unique } from '../../../base/collections/lists.ts';
 import { getOwn } from '../../../base/collections/maps.ts';
 import { addressBytes, getIpFamily, type IpFamily } from '../../../base/net/ip-address.ts';
-import { getPrefixLength, toNetworkPrefix } from '../../../base/net/ip-prefix.ts';
+import { isIpAddress, getPrefixLength, toNetworkPrefix } from '../../../base/net/ip-prefix.ts';
 import { formatMac, normalizeMac } from '../../../base/net/mac-address.ts';
 import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { bridge } from '../../../model/service/daemons/bridge.ts';
@@ -11,7 +11,7 @@ import type { ComposeAttachment, ComposeNetwork } from '../project.ts';
 import { translateNames } from './names.ts';
 import { readNetworkOptions, type NetworkOptions } from './network-options.ts';
 import { publishPorts, type PortTarget } from './ports.ts';
-import { createSubnets, isIpAddress, type Subnet } from './subnets.ts';
+import { createSubnets, type Subnet } from './subnets.ts';
 import type { NodeFields, ServiceReplica, Translation } from './translation.ts';
 
 export interface TranslatedNetworks extends Pick<Topology, 'nodes' | 'links' | 'networks'> {

@@ -1,7 +1,7 @@
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import { appendTo } from '../../../base/collections/maps.ts';
 import { getIpFamily } from '../../../base/net/ip-address.ts';
 import type { PublishedPort } from '../../../model/topology/container/container-networks.ts';
-import { isIpAddress } from './subnets.ts';
 import type { ServiceReplica, Translation } from './translation.ts';
 
 /** The network through which the host reaches a replica's ports. */

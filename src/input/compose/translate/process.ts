@@ -116,7 +116,7 @@ function translatePostStart(
 
 /** Docker's default host name is the first 12 hex digits of the random container ID. */
 function deriveContainerId(containerName: string): string {
-  const toDigits = (text: string): string => (hashText(text) >>> 0).toString(16).padStart(8, '0');
+  const toDigits = (text: string): string => hashText(text).toString(16).padStart(8, '0');
   const first = toDigits(`${containerName} first`);
   // Docker never chooses an ID that looks like a number.
   return `${first}${toDigits(`${first} ${containerName} last`)}`.slice(0, 12).replace(/^\d(?=\d+$)/u, 'a');

@@ -1,11 +1,9 @@
+import { canonicalAddress, getIpFamily, type IpFamily } from '../../../base/net/ip-address.ts';
 import {
-  addressBytes,
-  canonicalAddress,
-  formatAddress,
-  getIpFamily,
-  type IpFamily,
-} from '../../../base/net/ip-address.ts';
-import {
+  isIpAddress,
+  addressToInteger,
+  countAddresses,
+  integerToAddress,
   getPrefixLength,
   isInPrefix,
   isValidPrefix,
@@ -26,10 +24,6 @@ const DEFAULT_SUBNETS: Readonly<Record<IpFamily, readonly string[]>> = {
   ],
   ipv6: Array.from({ length: 256 }, (_, i) => toNetworkPrefix(`fdc4:a05:0:${i.toString(16)}::/64`)),
 };
-
-export function isIpAddress(text: string, family: IpFamily = getIpFamily(text)): boolean {
-  return getIpFamily(text) === family && isValidPrefix(`${text}/0`);
-}
 
 /** Hands out the addresses of one subnet. */
 export class Subnet {
@@ -66,7 +60,7 @@ export class Subnet {
 
   /** Takes a fixed address, or refuses it. */
   reserve(text: string, owner: string, path: YamlPath): string | undefined {
-    if (!isIpAddress(text, this.family) || !this.#isUsable(toNumber(text))) {
+    if (!isIpAddress(text, this.family) || !this.#isUsable(addressToInteger(text))) {
       this.#translation.refuse(path, { message: `'${text}' is not a host address in the subnet ${this.prefix}` });
       return undefined;
     }
@@ -100,8 +94,7 @@ export class Subnet {
   }
 
   #take(number: bigint, owner: string): string | undefined {
-    const hex = number.toString(16).padStart(this.family === 'ipv4' ? 8 : 32, '0');
-    const address = formatAddress(Buffer.from(hex, 'hex'));
+    const address = integerToAddress(number, this.family);
     if (!this.#isUsable(number) || this.#owners.has(address)) return undefined;
     this.#owners.set(address, owner);
     return address;
@@ -113,13 +106,9 @@ interface AddressRange {
   readonly last: bigint;
 }
 
-function toNumber(address: string): bigint {
-  return BigInt(`0x${addressBytes(toHostAddress(address)).toString('hex')}`);
-}
-
 function toRange(prefix: string): AddressRange {
-  const first = toNumber(toNetworkPrefix(prefix));
-  return { first, last: first + (1n << BigInt(getPrefixLength(toHostAddress(prefix)) - getPrefixLength(prefix))) - 1n };
+  const first = addressToInteger(toNetworkPrefix(prefix));
+  return { first, last: first + countAddresses(prefix) - 1n };
 }
 
 export interface SubnetRequest {

@@ -1,7 +1,8 @@
+import { formatAddress } from '../../../base/net/ip-address.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { attribute, decodeAttributes, NLM_F, U32_MAX, encodeU32 } from '../../../base/linux/netlink/message.ts';
 import type { NetlinkRequest } from '../../../base/linux/netlink/message.ts';
-import { formatIpBytes, RTM_ADDRESS } from '../../../base/linux/rtnetlink/address.ts';
+import { RTM_ADDRESS } from '../../../base/linux/rtnetlink/address.ts';
 import { AF } from '../../../base/linux/socket/socket-options.ts';
 import { dumpBodies, pickAttributes } from './messages.ts';
 
@@ -66,7 +67,7 @@ export function buildAddressRequests(saved: readonly Buffer[], elapsedS: number)
     if (validS === 0) return [];
     const address = attributes.get(IFA.LOCAL) ?? attributes.get(IFA.ADDRESS) ?? Buffer.alloc(16);
     return {
-      description: `address ${formatIpBytes(address)}`,
+      description: `address ${formatAddress(address)}`,
       type: RTM_ADDRESS.NEW,
       flags: NLM_F.CREATE | NLM_F.EXCL,
       body: Buffer.concat([

@@ -1,6 +1,6 @@
+import { formatAddress } from '../../../base/net/ip-address.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../../base/linux/netlink/message.ts';
-import { formatIpBytes } from '../../../base/linux/rtnetlink/address.ts';
 import { dumpBodies, isIpMessage, pickAttributes } from './messages.ts';
 
 /** From linux/neighbour.h. */
@@ -59,7 +59,7 @@ function isStatic(body: Buffer): boolean {
 }
 
 export function getNeighborAddress(body: Buffer): string {
-  return formatIpBytes(decodeAttributes(body, HEADER.bytes).get(NDA.DST) ?? Buffer.alloc(4));
+  return formatAddress(decodeAttributes(body, HEADER.bytes).get(NDA.DST) ?? Buffer.alloc(4));
 }
 
 function getKey(body: Buffer): string {

@@ -1,6 +1,6 @@
+import { formatAddress } from '../../../base/net/ip-address.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { align4, attribute, decodeAttributes, encodeU32 } from '../../../base/linux/netlink/message.ts';
-import { formatIpBytes } from '../../../base/linux/rtnetlink/address.ts';
 import { RTM_ROUTE, ROUTE_HEADER_BYTES, RTA, RTM_F_CLONED } from '../../../base/linux/rtnetlink/route.ts';
 import { AF } from '../../../base/linux/socket/socket-options.ts';
 import { dumpBodies, isIpMessage, NESTED, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
@@ -55,7 +55,7 @@ export function parseRoute(body: Buffer): RouteMessage {
   const attributes = decodeAttributes(body, ROUTE_HEADER_BYTES);
   const readU32 = (key: number): number => attributes.get(key)?.readUInt32LE(0) ?? 0;
   const destination = attributes.get(RTA.DST) ?? Buffer.alloc(family === AF.INET ? 4 : 16);
-  const prefix = `${formatIpBytes(destination)}/${String(length)}`;
+  const prefix = `${formatAddress(destination)}/${String(length)}`;
   const source = `${attributes.get(RTA.SRC)?.toString('hex') ?? ''}/${String(sourceLength)}`;
   const preferredSource = attributes.get(RTA.PREFSRC);
   const expiresTicks = attributes.get(RTA.CACHEINFO)?.readInt32LE(8) ?? 0;
@@ -68,7 +68,7 @@ export function parseRoute(body: Buffer): RouteMessage {
     nextHopId: readU32(RTA.NH_ID),
     key: [readU32(RTA.TABLE), prefix, source, tos, readU32(RTA.PRIORITY)].join(),
     isForOwnAddress: OWN_ADDRESS_TYPES.includes(type),
-    preferredSource: preferredSource === undefined ? null : formatIpBytes(preferredSource),
+    preferredSource: preferredSource === undefined ? null : formatAddress(preferredSource),
     hops: parseHops(body, attributes),
     expiresS: expiresTicks === 0 ? null : Math.ceil(expiresTicks / TICKS_PER_S),
   };
@@ -95,7 +95,7 @@ function parseHop(index: number, flags: number, weight: number, attributes: Read
     interfaceIndex: index,
     weightMinusOne: weight,
     flags: flags & RTNH_F_ONLINK,
-    gateway: gateway === undefined ? null : formatIpBytes(gateway),
+    gateway: gateway === undefined ? null : formatAddress(gateway),
     encodedAttributes: pickAttributes(attributes, HOP_SETTINGS),
   };
 }

@@ -1,6 +1,6 @@
 import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../../base/linux/netlink/message.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
-import { formatIpBytes } from '../../../base/linux/rtnetlink/address.ts';
+import { formatAddress } from '../../../base/net/ip-address.ts';
 import { ROUTE_HEADER_BYTES } from '../../../base/linux/rtnetlink/route.ts';
 import { FRA, RTM_RULE } from '../../../base/linux/rtnetlink/rule.ts';
 import { dumpBodies, isIpMessage, isStaticProtocol } from './messages.ts';
@@ -23,7 +23,7 @@ export function listStaticRules(socket: NetlinkSocket): readonly Buffer[] {
 export function listRuleArguments(body: Buffer): readonly string[] {
   const attributes = decode(body);
   const table = attributes.get(FRA.TABLE)?.readUInt32LE(0) ?? 0;
-  const addresses = [FRA_SRC, FRA.DST].flatMap((type) => attributes.get(type) ?? []).map((each) => formatIpBytes(each));
+  const addresses = [FRA_SRC, FRA.DST].flatMap((type) => attributes.get(type) ?? []).map((each) => formatAddress(each));
   return UNNUMBERED_TABLES.includes(table) ? addresses : [...addresses, String(table)];
 }
 

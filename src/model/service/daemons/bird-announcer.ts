@@ -1,6 +1,6 @@
 /** Configures a `bird` node as a BGP neighbor that announces many prefixes and answers for their addresses. */
 import { getIpFamily } from '../../../base/net/ip-address.ts';
-import { isInPrefix, isValidPrefix, toHostAddress, toNetworkPrefix } from '../../../base/net/ip-prefix.ts';
+import { isIpAddress, isInPrefix, isValidPrefix, toHostAddress, toNetworkPrefix } from '../../../base/net/ip-prefix.ts';
 import {
   DEFAULT_FIRST_PREFIX,
   MAX_PREFIX_COUNT,
@@ -59,8 +59,7 @@ export function validateAnnouncer(
     return [invalidValueProblem('BGP_ADDRESS', address, expected)];
   }
   const network = toNetworkPrefix(address);
-  const isOtherHost =
-    isValidPrefix(`${neighbor}/0`) && toNetworkPrefix(neighbor) !== toNetworkPrefix(toHostAddress(address));
+  const isOtherHost = isIpAddress(neighbor) && toNetworkPrefix(neighbor) !== toNetworkPrefix(toHostAddress(address));
   if (!isOtherHost || !isInPrefix(neighbor, network)) {
     return [invalidValueProblem('BGP_NEIGHBOR', neighbor, `another address in ${network}`)];
   }

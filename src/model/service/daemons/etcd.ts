@@ -1,3 +1,4 @@
+import { splitAndTrim } from '../../../base/text/split-and-trim.ts';
 import type { TopologyNode } from '../../topology/topology.ts';
 import { startBeforeFirstClient } from '../first-client-line.ts';
 import type { BoundFileReader, EnvironmentProblem, ImageDefinition, ImageStartPlan } from '../service.ts';
@@ -34,13 +35,10 @@ interface EtcdImageMember {
 }
 
 function parseMembers({ env }: TopologyNode): readonly EtcdImageMember[] {
-  return (env[CLUSTER_VARIABLE] ?? '')
-    .split(',')
-    .filter((entry) => entry.trim() !== '')
-    .map((entry) => {
-      const [name = '', ...url] = entry.trim().split('=');
-      return { name, url: url.join('=') };
-    });
+  return splitAndTrim(env[CLUSTER_VARIABLE], ',').map((entry) => {
+    const [name = '', ...url] = entry.split('=');
+    return { name, url: url.join('=') };
+  });
 }
 
 function memberName({ env, name }: TopologyNode): string {

@@ -37,12 +37,8 @@ export const mariadbImage: ImageDefinition = {
   start: (node, _links, files) => startMariadb(node, files),
 };
 
-function parseMembers({ GALERA_MEMBERS: text }: TopologyNode['env']): readonly string[] {
-  return splitAndTrim(text, ',');
-}
-
 function validateEnvironment({ env }: TopologyNode): readonly EnvironmentProblem[] {
-  const members = parseMembers(env);
+  const members = splitAndTrim(env['GALERA_MEMBERS'], ',');
   const { GALERA_ADDRESS: address, GALERA_ARBITRATOR: arbitrator = 'off', MARIADB_RESTART: restart = '' } = env;
   if (!/^\d*$/.test(restart)) return [invalidValueProblem('MARIADB_RESTART', restart, 'seconds, such as 5')];
   if (!['on', 'off'].includes(arbitrator)) return [invalidValueProblem('GALERA_ARBITRATOR', arbitrator, 'on or off')];
@@ -106,7 +102,7 @@ exec /bin/sh "$0"
 
 function startMariadb(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
   const { name, env } = node;
-  const members = parseMembers(env);
+  const members = splitAndTrim(env['GALERA_MEMBERS'], ',');
   if (env['GALERA_ARBITRATOR'] === 'on') {
     const address = `gcomm://${members.map((member) => `${member}:${GALERA_PORT}`).join(',')}`;
     const argv = ['/usr/bin/garbd', '--group', 'lab', '--address', address, '--name', name];

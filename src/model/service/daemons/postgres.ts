@@ -37,7 +37,7 @@ export const postgresImage: ImageDefinition = {
 };
 
 function validateSettings({ env }: TopologyNode): readonly EnvironmentProblem[] {
-  const invalid = parseSettings(env).find((setting) => !/^[a-z_.]+\s*=\s*\S/i.test(setting));
+  const invalid = splitAndTrim(env['POSTGRES_SETTINGS'], ';').find((setting) => !/^[a-z_.]+\s*=\s*\S/i.test(setting));
   const problems: EnvironmentProblem[] = [];
   if (invalid !== undefined) {
     const message = `'${invalid}' is not a valid setting`;
@@ -49,10 +49,6 @@ function validateSettings({ env }: TopologyNode): readonly EnvironmentProblem[] 
     problems.push({ variable: 'POSTGRES_FOLLOWS', message, expected: '10.0.0.1 or 10.0.0.1:5432' });
   }
   return problems;
-}
-
-function parseSettings({ POSTGRES_SETTINGS: text }: TopologyNode['env']): readonly string[] {
-  return splitAndTrim(text, ';');
 }
 
 function startPostgres(node: TopologyNode, files: BoundFileReader): ImageStartPlan {
@@ -114,7 +110,7 @@ function renderConfig(env: TopologyNode['env']): string {
     'wal_log_hints = on',
     'wal_keep_size = 256MB',
     `synchronous_standby_names = '${synchronous}'`,
-    ...parseSettings(env),
+    ...splitAndTrim(env['POSTGRES_SETTINGS'], ';'),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -21,9 +21,8 @@ export function describeAbsentShards(shards: readonly [FoundShard, ...FoundShard
   const ended = new Set(shards.flatMap(({ shard, results }) => (results === null ? [] : shard.number)));
   const absent = Array.from({ length: count }, (_, index) => index + 1).filter((number) => !ended.has(number));
   if (absent.length === 0) return undefined;
-  const omittedCount = absent.length - MAX_LISTED_SHARDS;
-  const names = absent.slice(0, MAX_LISTED_SHARDS).map((number) => formatShard({ number, count }));
-  const list = formatList(omittedCount > 0 ? [...names, `${omittedCount} more`] : names);
+  const names = absent.map((number) => formatShard({ number, count }));
+  const list = formatList(names, MAX_LISTED_SHARDS);
   const subject = absent.length === 1 ? `shard ${list} is missing or has` : `shards ${list} are missing or have`;
   return new ChaosError('not-found', `${subject} not finished`, {
     hint: 'check that every CI job has ended, and that its output directory was downloaded',

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import { isPoweredOff, type StartedNode } from '../../../lab/drivers/lab.ts';
 import { toSocketAddress, type SocketEndpoints } from '../../../base/linux/socket/socket-address.ts';
 import { connectTcpFrom } from '../../../base/linux/socket/tcp-socket.ts';
@@ -13,7 +14,7 @@ import { ResponseText } from '../../probe/requests/response-text.ts';
 import { failedPoll, invalidPoll, quote, silentPoll, type Poll } from './poll.ts';
 import type { ResponseReader } from './read-response.ts';
 import { checkCode, NODE_DOWN, type CodeRules, type ValueSource } from './source-runtime.ts';
-import { isIpAddress, type HttpSourceParams, type TcpSourceParams } from './values-schema.ts';
+import { type HttpSourceParams, type TcpSourceParams } from './values-schema.ts';
 
 const TOO_LARGE = `the response is larger than ${MAX_RESPONSE_BYTES / 2 ** 20} MiB`;
 

@@ -1,3 +1,4 @@
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import { validateHttpRequest } from '../../probe/http/http-request.ts';
 import type { ParamRejection } from '../../../input/scenario/rejection.ts';
@@ -6,7 +7,7 @@ import { getPortNames, validateNodeNames } from '../topology-queries.ts';
 import { convertMissing } from './convert-value.ts';
 import { validateDeclaredSignal, type DeclaredSignal } from './declared-signal.ts';
 import { findLinePatternProblem } from './linear-pattern.ts';
-import { isIpAddress, RESPONDS, SOURCE_KEYS, type ValuesParams } from './values-schema.ts';
+import { RESPONDS, SOURCE_KEYS, type ValuesParams } from './values-schema.ts';
 
 const MAX_SIGNALS = 100;
 

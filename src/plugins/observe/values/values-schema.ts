@@ -11,8 +11,6 @@ export const RESPONDS = 'responds';
 
 export const SOURCE_KEYS = ['run', 'http', 'metrics', 'tcp', 'log'] as const;
 
-const ipAddressSchema = z.union([z.ipv4(), z.ipv6()]);
-
 const localEndpointShape = {
   port: portSchema.describe('server port'),
   address: z
@@ -79,9 +77,4 @@ export type LogSourceParams = Readonly<z.output<typeof logSchema>>;
 /** Returns the path of one node's signal, such as `zk.zk-1.state`. */
 export function getValuePath(id: string, node: string, name: string): string {
   return `${id}.${node}.${name}`;
-}
-
-/** Tells an `address` that is an IP address from an interface name. */
-export function isIpAddress(address: string): boolean {
-  return ipAddressSchema.safeParse(address).success;
 }

@@ -1,3 +1,4 @@
+import { isIpAddress } from '../../../base/net/ip-prefix.ts';
 import { mapValues } from '../../../base/collections/map-values.ts';
 import type { ObserverKind } from '../observer.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
@@ -6,7 +7,7 @@ import { describeValues, getPreference, type DeclaredSignal } from './declared-s
 import { validateValues } from './validate-values.ts';
 import { valuesChain } from './values-chain.ts';
 import { getValuesDiagramSignals } from './values-diagram.ts';
-import { getValuePath, isIpAddress, RESPONDS, valuesSchema, type ValuesParams } from './values-schema.ts';
+import { getValuePath, RESPONDS, valuesSchema, type ValuesParams } from './values-schema.ts';
 
 /** Defines the `values` observer, which reads signals that the scenario declares from any software. */
 export const values: ObserverKind<ValuesParams> = {

@@ -21,7 +21,7 @@ export function openFlowSessions(
     readonly connect: () => Socket;
     readonly exchange: (socket: Socket) => ReturnType<SendRequest>;
   },
-): Required<RequestSender> {
+): Required<Omit<RequestSender, 'pattern'>> {
   const { id, linkNamespace } = context;
   const indexes = Array.from({ length: options.count }, (_, flow) => flow);
   const sourcePorts: (number | undefined)[] = [];

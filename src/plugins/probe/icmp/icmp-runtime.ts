@@ -1,3 +1,4 @@
+import { hashText } from '../../../base/collections/hash-text.ts';
 import {
   connectDatagramSocket,
   openPingSocket,
@@ -6,7 +7,7 @@ import {
 } from '../../../base/linux/socket/datagram-socket.ts';
 import { bindToVrf } from '../../../base/linux/socket/node-socket.ts';
 import { encodeSockaddr, type SocketEndpoints } from '../../../base/linux/socket/socket-address.ts';
-import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
+import { resolveSocketPath } from '../endpoints-runtime.ts';
 import { ProbeFlows } from '../flows/flows-runtime.ts';
 import { SEND_OFFSET_NS } from '../packets/flow-runtime.ts';
 import { GroupConnection, sendsToGroup } from '../packets/group-runtime.ts';
@@ -36,7 +37,7 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
   const packet = Buffer.alloc(getPayloadBytes(params, target.family));
   packet[0] = ECHO_REQUEST[target.family];
   const testsSize = testsPacketSize(params);
-  const tag = fnv1a(context.id);
+  const tag = hashText(context.id);
   if (testsSize) packet.writeUInt32BE(tag, TAG_OFFSET);
   const sizeWatch = testsSize ? watchPacketSize(lab, params, target.family, tag) : undefined;
   const connect = (endpoints: SocketEndpoints): ConnectResult =>

@@ -1,4 +1,5 @@
 import { RE2JS } from 're2js';
+import { getOrCreate } from '../../../base/collections/maps.ts';
 
 // Users write patterns in JavaScript syntax, and RE2 runs them in linear time. V8's own search can take exponential
 // time, and a timeout cannot end it, because lab time stands still during a search.
@@ -31,7 +32,7 @@ const searches = new Map<string, PatternSearch>();
 
 /** Compiles a pattern at its first use. The first call in a process also loads the library. */
 export function getSearch(pattern: string): PatternSearch {
-  return searches.getOrInsertComputed(pattern, createSearch);
+  return getOrCreate(searches, pattern, () => createSearch(pattern));
 }
 
 function createSearch(pattern: string): PatternSearch {

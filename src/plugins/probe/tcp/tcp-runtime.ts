@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
+import { hashText } from '../../../base/collections/hash-text.ts';
 import { connectTcpFrom, startEchoServer } from '../../../base/linux/socket/tcp-socket.ts';
-import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
+import { resolveSocketPath } from '../endpoints-runtime.ts';
 import { openFlowSessions } from '../flows/sessions-runtime.ts';
 import { bindFreePort, listCandidatePorts } from '../ports-runtime.ts';
 import type { StartProbe } from '../probe.ts';
@@ -30,7 +31,7 @@ export const startTcp: StartProbe<TcpParams> = (params, ok, context) => {
       : undefined;
   const { port, server } =
     params.port === undefined
-      ? bindFreePort(params.to, listCandidatePorts(fnv1a(id), ECHO_SERVER_PORTS), (port) => ({
+      ? bindFreePort(params.to, listCandidatePorts(hashText(id), ECHO_SERVER_PORTS), (port) => ({
           port,
           server: startEchoServer(lab.node(params.to), path.target.family, port, vrf?.prepare),
         }))

@@ -1,3 +1,4 @@
+import { hashText } from '../../../base/collections/hash-text.ts';
 import {
   connectDatagramSocket,
   openUdpReceiver,
@@ -8,7 +9,7 @@ import {
 import { toSocketAddress, type SocketEndpoints } from '../../../base/linux/socket/socket-address.ts';
 import { isLinkScopeGroup, isMulticast, type IpFamily } from '../../../base/net/ip-address.ts';
 import type { WatchContext } from '../../observe/watch.ts';
-import { fnv1a, resolveSocketPath } from '../endpoints-runtime.ts';
+import { resolveSocketPath } from '../endpoints-runtime.ts';
 import { ProbeFlows } from '../flows/flows-runtime.ts';
 import { SEND_OFFSET_NS } from '../packets/flow-runtime.ts';
 import { GroupConnection, sendsToGroup } from '../packets/group-runtime.ts';
@@ -57,7 +58,7 @@ export function openUdpStream(
   const prepare = applyFragmentPolicy(params, family);
   // A socket can bind to a link-scope group only together with an interface.
   const boundGroup = isMulticast(address) && !isLinkScopeGroup(address) ? toSocketAddress(address) : undefined;
-  const ports = params.port === undefined ? listCandidatePorts(fnv1a(id), DESTINATION_PORTS) : [params.port];
+  const ports = params.port === undefined ? listCandidatePorts(hashText(id), DESTINATION_PORTS) : [params.port];
   // A multicast receiver listens in the VRF of the interface on which it joins the group.
   const vrfs = receivers.map((node) =>
     isMulticast(address) ? undefined : selectListenerVrf(lab.node(node), address, path.getVrf?.(), context),
@@ -98,7 +99,7 @@ export function openUdpStream(
       )
     : undefined;
   const packet = Buffer.alloc(getPayloadBytes(params, family) - UDP_HEADER_BYTES);
-  const tag = isGroup && packet.length >= SEQUENCE_BYTES + TAG_BYTES ? fnv1a(id) : undefined;
+  const tag = isGroup && packet.length >= SEQUENCE_BYTES + TAG_BYTES ? hashText(id) : undefined;
   if (tag !== undefined) packet.writeUInt32BE(tag, SEQUENCE_BYTES);
   return {
     family,
@@ -137,7 +138,7 @@ export function openUdpStream(
  * different ports.
  */
 export function listSourcePorts(id: string, flow: number = 0): readonly number[] {
-  let hash = fnv1a(id);
+  let hash = hashText(id);
   // The MurmurHash3 finalizer, which spreads a small difference over all bits.
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);

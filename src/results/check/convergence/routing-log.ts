@@ -1,3 +1,4 @@
+import { joinFirst } from '../../../base/collections/lists.ts';
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import { hasRouters } from '../../../experiment/plan/has-routers.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
@@ -110,6 +111,5 @@ function toStepKey(stage: RoutingStage, node: string): string {
 /** Formats the last of the routes, for example '10.0.2.0/24 and 3 more via 10.0.12.2 eth1'. */
 export function formatRoutes(routes: RoutesChangedEvent['routes']): string {
   const { via = null, prefixes = [] } = routes.at(-1) ?? {};
-  const more = prefixes.length > 1 ? ` and ${prefixes.length - 1} more` : '';
-  return `${prefixes[0] ?? ''}${more} ${via === null ? 'removed' : `via ${via}`}`;
+  return `${joinFirst(prefixes, 1)} ${via === null ? 'removed' : `via ${via}`}`;
 }

@@ -1,4 +1,4 @@
-import { compareText, unique } from '../../../base/collections/lists.ts';
+import { joinFirst, compareText, unique } from '../../../base/collections/lists.ts';
 import type { AssertionEvent, AssertionKind, AssertionOutputEvent } from '../../../model/events/assertion-events.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
@@ -92,9 +92,11 @@ function findOutputProblems(
   const unread = listNodesWithout('closed');
   const problems = [
     ...incomplete.map(({ node, problem }) => `${node}: ${problem ?? 'the output is incomplete'}`),
-    ...(unread.length > 0 ? [`the output of ${formatNodes(unread)} was not read to its end`] : []),
+    ...(unread.length > 0 ? [`the output of ${joinFirst(unread, MAX_LISTED_ITEMS)} was not read to its end`] : []),
     ...(silent.length > 0
-      ? [`no program in ${formatNodes(silent)} wrote a line. Check that the SDK is enabled and that an assertion runs`]
+      ? [
+          `no program in ${joinFirst(silent, MAX_LISTED_ITEMS)} wrote a line. Check that the SDK is enabled and that an assertion runs`,
+        ]
       : []),
   ];
   return problems.length > 0 || hasAssertions ? problems : ['the programs declared and reached no assertion'];
@@ -165,7 +167,7 @@ function describeHits(events: readonly Timed<AssertionEvent>[]): Pick<CheckResul
   const result = kind === 'reachable' || kind === 'unreachable' ? 'reached' : String(state === 'satisfied');
   const time = t >= 0 ? `at ${formatNs(t)}` : 'before the lab was ready';
   const others = unique(events.map((event) => event.node)).slice(1);
-  const rest = others.length === 0 ? '' : `, and later on ${formatNodes(others)}`;
+  const rest = others.length === 0 ? '' : `, and later on ${joinFirst(others, MAX_LISTED_ITEMS)}`;
   return {
     observed: `${state === 'violated' ? 'the assertion was ' : ''}${result} on ${node} ${time}${formatLocation(location)}${rest}`,
     quotes: events
@@ -176,9 +178,4 @@ function describeHits(events: readonly Timed<AssertionEvent>[]): Pick<CheckResul
 
 function formatLocation(location: string): string {
   return location === '' ? '' : ` (${location})`;
-}
-
-function formatNodes(nodes: readonly string[]): string {
-  const more = nodes.length - MAX_LISTED_ITEMS;
-  return nodes.slice(0, MAX_LISTED_ITEMS).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }

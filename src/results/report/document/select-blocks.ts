@@ -51,6 +51,5 @@ export function formatTitle({ title, marker, layout, blocks: [first, ...others] 
 
 /** Converts a path to a relative URL. No file name can make it a URL with a scheme or a host. */
 export function encodePath(path: string): string {
-  const wellFormed = path.replaceAll(/\p{Surrogate}/gu, '\ufffd');
-  return wellFormed.replace(/^\/+/u, '/').split('/').map(encodeURIComponent).join('/');
+  return path.toWellFormed().replace(/^\/+/u, '/').split('/').map(encodeURIComponent).join('/');
 }

@@ -1,3 +1,4 @@
+import { truncate } from '../../../base/text/cut-at-word.ts';
 import type { PageHeader } from './page-header.ts';
 
 /** The result of a static page. It is stored in a meta element, from which the dashboard lists the page. */
@@ -12,8 +13,7 @@ const MAX_TEXT_LENGTH = 300;
 export const SUMMARY_SEARCH_BYTES = 16_384;
 
 export function renderSummaryMeta({ title, outcome, answer = '' }: PageHeader): string {
-  const shorten = (text: string): string =>
-    text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text;
+  const shorten = (text: string): string => truncate(text, MAX_TEXT_LENGTH);
   const content = new URLSearchParams({ title: shorten(title), outcome, answer: shorten(answer) });
   return `<meta name="chaos-summary" content="${content.toString().replaceAll('&', '&amp;')}">\n`;
 }

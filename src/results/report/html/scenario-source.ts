@@ -1,5 +1,5 @@
+import { TextLines } from '../../../base/errors/text-lines.ts';
 import { maxOf } from '../../../base/collections/lists.ts';
-import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { SourcePosition } from '../../../base/errors/chaos-error.ts';
 import { BUILT_IN_CHECKS } from '../../../experiment/plan/checks/built-in-checks.ts';
 import type { PlannedCheck } from '../../../experiment/plan/plan.ts';
@@ -21,17 +21,11 @@ export class ScenarioSource {
     this.#checksByName = new Map(checks.map((check) => [check.name, check]));
     if (document?.root.node.type !== 'mapping') return;
     const { text } = document;
-    const lineStarts = [0, ...[...text.matchAll(LINE_BREAK)].map((match) => match.index + match[0].length)];
-    const toRange = (start: SourcePosition, ref: YamlNodeRef): LineRange => {
-      const lastOffset = findLastOffset(ref, text);
-      return {
-        from: start.line,
-        to: Math.max(
-          start.line,
-          partitionPoint(lineStarts, (offset) => offset > lastOffset),
-        ),
-      };
-    };
+    const lines = new TextLines(text, document.file);
+    const toRange = (start: SourcePosition, ref: YamlNodeRef): LineRange => ({
+      from: start.line,
+      to: Math.max(start.line, lines.positionAt(findLastOffset(ref, text)).line),
+    });
     for (const [key, section] of document.root.node.entries) {
       this.#sections.set(key, toRange(document.positionOf([key], 'key'), section));
       const { node } = section;

@@ -191,3 +191,13 @@ function hasContainerEnded({ container, initPid }: StartedNode): boolean {
   const init = readProcess(initPid);
   return init === undefined || !isAlive(init) || isExiting(init);
 }
+
+/** Runs `body` with a promise that resolves at the timeout. */
+export async function withTimeout<T>(timeoutNs: number, body: (expired: Promise<undefined>) => Promise<T>): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    return await body(new Promise((resolve) => (timer = setTimeout(() => resolve(undefined), timeoutNs / 1e6))));
+  } finally {
+    clearTimeout(timer);
+  }
+}

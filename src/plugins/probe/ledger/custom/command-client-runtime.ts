@@ -1,6 +1,6 @@
 import { splitAndTrim } from '../../../../base/text/split-and-trim.ts';
 import { evaluateCommand } from '../../command/command-result.ts';
-import type { ClientExit, ClientLauncher } from './client-launcher-runtime.ts';
+import { withTimeout, type ClientExit, type ClientLauncher } from './client-launcher-runtime.ts';
 import {
   formatStderr,
   MAX_OUTPUT_BYTES,
@@ -46,13 +46,9 @@ export class CommandClient implements CustomClient {
     });
     if (process === undefined) return { told: 'failed', problem: 'the client has stopped' };
     process.closeInput();
-    let timer: NodeJS.Timeout | undefined;
+    const finished = name === 'append' ? process.exited : process.ended;
     // A paused process does not exit when it is killed, so the timeout must not wait for the exit.
-    const expired = new Promise<undefined>(
-      (resolve) => (timer = setTimeout(() => resolve(undefined), timeoutNs / 1e6)),
-    );
-    const exit = await Promise.race([name === 'append' ? process.exited : process.ended, expired]);
-    clearTimeout(timer);
+    const exit = await withTimeout(timeoutNs, (expired) => Promise.race([finished, expired]));
     if (exit === undefined) {
       process.kill();
       return { told: 'unknown', problem: 'timeout' };

@@ -1,5 +1,5 @@
 import { NS_PER_S } from '../../../../input/scenario/units.ts';
-import type { ClientLauncher, ClientProcess } from './client-launcher-runtime.ts';
+import { withTimeout, type ClientLauncher, type ClientProcess } from './client-launcher-runtime.ts';
 import {
   FINAL_TIMEOUT_NS,
   formatStderr,
@@ -63,16 +63,6 @@ export class ProgramClient implements CustomClient {
 
   close(): void {
     this.#launcher.close();
-  }
-}
-
-/** Runs `body` with a promise that resolves at the timeout. */
-async function withTimeout<T>(timeoutNs: number, body: (expired: Promise<undefined>) => Promise<T>): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  try {
-    return await body(new Promise((resolve) => (timer = setTimeout(() => resolve(undefined), timeoutNs / 1e6))));
-  } finally {
-    clearTimeout(timer);
   }
 }
 

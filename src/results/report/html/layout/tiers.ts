@@ -1,3 +1,4 @@
+import { minOf } from '../../../../base/collections/lists.ts';
 import { buildAdjacencyLists, findDistances, findReachable, type Graph } from './graph.ts';
 
 /** Matches the `role` labels of client nodes, which are at the edge of a network. */
@@ -49,7 +50,7 @@ export function assignTiers(nodes: readonly TieredNode[], graph: Graph): readonl
   for (const start of nodes.keys()) {
     if (tiers[start] !== undefined) continue;
     const component = findReachable(start, neighbors);
-    const minDegree = component.reduce((min, node) => Math.min(min, countLinks(node)), Infinity);
+    const minDegree = minOf(component.map(countLinks));
     assignByDistance(component.filter((node) => countLinks(node) === minDegree));
   }
   const assignedTiers = tiers.map((tier) => tier ?? 0);

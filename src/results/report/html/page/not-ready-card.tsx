@@ -1,3 +1,4 @@
+import { joinFirst } from '../../../../base/collections/lists.ts';
 import { formatCount } from '../../../../base/text/format.ts';
 import { canDebug } from '../../debug-support.ts';
 import type { ReportCheck } from '../../report.ts';
@@ -19,7 +20,6 @@ export function NotReadyCard({ notReady }: { readonly notReady: PageNotReady }) 
   const { conditions, warnings, lines } = notReady;
   const messages = data.report.notReady?.logLines ?? [];
   const names = data.report.checks.filter(isBlockedByStartup).map(({ name }) => `“${name}”`);
-  const omittedCount = names.length - MAX_NAMED_CHECKS;
   return (
     <div class="not-ready">
       <div>
@@ -36,8 +36,7 @@ export function NotReadyCard({ notReady }: { readonly notReady: PageNotReady }) 
         <SourceExcerpt ranges={lines} />
         {names.length > 0 && (
           <p class="note">
-            {formatCount(names.length, 'check')} could not be evaluated: {names.slice(0, MAX_NAMED_CHECKS).join(', ')}
-            {omittedCount > 0 && ` and ${omittedCount} more`}
+            {formatCount(names.length, 'check')} could not be evaluated: {joinFirst(names, MAX_NAMED_CHECKS)}
           </p>
         )}
       </div>

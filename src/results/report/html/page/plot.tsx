@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { partitionPoint } from '../../../../base/collections/partition-point.ts';
 import { formatDecimal } from '../../../../base/text/format.ts';
 import { maxOf } from '../../../../base/collections/lists.ts';
 import type { PagePlot, PageSeries } from '../page-data.ts';
@@ -112,9 +113,7 @@ function SeriesLegend({ series, index }: SeriesLegendProps) {
 
 function valueAt({ fromMs, value, toMs }: PageSeries, ms: number): number | null {
   if (ms > toMs) return null;
-  let found: number | null = null;
-  for (let i = 0; i < fromMs.length && (fromMs[i] ?? Infinity) <= ms; i += 1) found = value[i] ?? null;
-  return found;
+  return value[partitionPoint(fromMs, (each) => each > ms) - 1] ?? null;
 }
 
 function listValues({ series }: PagePlot): number[] {

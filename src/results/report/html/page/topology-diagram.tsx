@@ -1,3 +1,4 @@
+import { truncate } from '../../../../base/text/cut-at-word.ts';
 import { maxOf, unique } from '../../../../base/collections/lists.ts';
 import { appendTo, getOrCreate, memoizeByIdentity } from '../../../../base/collections/maps.ts';
 import { formatCount } from '../../../../base/text/format.ts';
@@ -144,10 +145,6 @@ function NodeCard({ node, currentStates }: Omit<CurrentStateProps, 'network'> & 
       {flows.length > 0 && <ProbeBadge node={node} flows={flows} />}
     </g>
   );
-}
-
-function truncate(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
 const CHECK_MARK_PATH = 'M-3.5 0 -1 3 4-3';

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { formatAddress } from '../../../../../src/base/net/ip-address.ts';
 import { decodeAttributes, decodeMessages, encodeMessage } from '../../../../../src/base/linux/netlink/message.ts';
 import type { NetlinkMessage, NetlinkRequest } from '../../../../../src/base/linux/netlink/message.ts';
 import {
@@ -10,7 +11,7 @@ import {
   priorityBands,
   tokenBucket,
 } from '../../../../../src/base/linux/rtnetlink/qdisc.ts';
-import { decodeAddress, formatIpv6Bytes } from '../../../../../src/base/linux/rtnetlink/address.ts';
+import { decodeAddress } from '../../../../../src/base/linux/rtnetlink/address.ts';
 import { createVeth, decodeLink, setLinkUp } from '../../../../../src/base/linux/rtnetlink/link.ts';
 import { assignNsid } from '../../../../../src/base/linux/rtnetlink/nsid.ts';
 import * as captured from './netlink-messages.ts';
@@ -173,10 +174,10 @@ const IPV6_CASES = [
   ['20010000000000010000000000000001', '2001:0:0:1::1'],
 ] as const;
 
-describe('formatIpv6Bytes', () => {
+describe('formatAddress', () => {
   for (const [hex, text] of IPV6_CASES) {
     it(text, () => {
-      assert.equal(formatIpv6Bytes(Buffer.from(hex, 'hex')), text);
+      assert.equal(formatAddress(Buffer.from(hex, 'hex')), text);
     });
   }
 });
