@@ -48,7 +48,7 @@ export function joinFirst(items: readonly string[], limit: number, separator: ',
   return items.slice(0, limit).join(separator) + rest;
 }
 
-/** Returns at most `count` items, spread evenly over the list. */
+/** Returns at most `count` items, spread evenly over the list. They include the last one. */
 export function sampleEvenly<Item>(list: readonly Item[], count: number): readonly Item[] {
   return list.filter((_, i) => Math.floor(((i + 1) * count) / list.length) > Math.floor((i * count) / list.length));
 }

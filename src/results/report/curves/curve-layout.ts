@@ -1,3 +1,4 @@
+import { sampleEvenly } from '../../../base/collections/lists.ts';
 import { formatCount } from '../../../base/text/format.ts';
 import type { CurveCell, CurveMeasure, Curves } from './build-curves.ts';
 import type { Estimate } from './estimate.ts';
@@ -75,8 +76,5 @@ export function listSeries({ series }: CurveLayout, { estimates }: CurveMeasure)
 
 /** Picks at most `count` evenly spaced items, including the first and the last. */
 export function pickEvenly<Item>(items: readonly Item[], count: number): readonly Item[] {
-  if (items.length <= count) return items;
-  const step = (items.length - 1) / (count - 1);
-  const indexes = new Set(Array.from({ length: count }, (_, i) => Math.round(i * step)));
-  return items.filter((_, i) => indexes.has(i));
+  return [...items.slice(0, 1), ...sampleEvenly(items.slice(1), count - 1)];
 }
