@@ -1,4 +1,4 @@
-/** Returns the value for a key. If the key is missing, creates the value and stores it first. */
+/** `Map.getOrInsertComputed` for the modules that the HTML pages import. Older browsers lack that method. */
 export function getOrCreate<Key, Value>(map: Map<Key, Value>, key: Key, create: () => NoInfer<Value>): Value {
   const existing = map.get(key);
   if (existing !== undefined || map.has(key)) return existing as Value;

@@ -1,5 +1,4 @@
 import { unique } from '../../base/collections/lists.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { partitionPoint } from '../../base/collections/partition-point.ts';
 import type { DerivedSignalSpec } from '../../plugins/observe/derived-signals.ts';
 import type { SignalValue } from '../../model/signal/expression.ts';
@@ -64,7 +63,7 @@ export class DerivedSignalTracker {
         latestNs: -Infinity,
       };
       for (const inputPath of getSignalPaths(definition)) {
-        const input = getOrCreate(this.#inputs, inputPath, () => ({ changes: new ValueChanges(), readers: [] }));
+        const input = this.#inputs.getOrInsertComputed(inputPath, () => ({ changes: new ValueChanges(), readers: [] }));
         input.readers.push(signal);
         inputs.set(inputPath, input.changes);
       }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../base/collections/maps.ts';
 import type { ControlFrame } from '../../plugins/observe/decode/frame.ts';
 import { summarizeFrame } from '../../plugins/observe/decode/decode.ts';
 import type { LinkNamespaceReport } from '../../lab/wire/link-namespace.ts';
@@ -65,7 +64,7 @@ export class FrameLog {
 
   #getWindow({ tNs, link, direction, stage }: FrameCapturePoint): FrameRateWindow {
     const second = Math.floor(tNs / 1e9);
-    const rateWindow = getOrCreate(this.#windows, `${link} ${direction} ${stage}`, () => ({
+    const rateWindow = this.#windows.getOrInsertComputed(`${link} ${direction} ${stage}`, () => ({
       link,
       direction,
       stage,

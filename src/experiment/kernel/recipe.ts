@@ -4,7 +4,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { toShortHex, shortChecksum } from '../../base/linux/hash/short-checksum.ts';
 import { kernelFilesDirectory } from './package-paths.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 
 /**
  * The directory of the recipe: the configuration and patches of the embedded kernel. See the README.md in that
@@ -65,7 +64,7 @@ function listPatchNames(): readonly string[] {
 
 /** Returns the SHA-256 of the configuration, patches and flags, as 16 hex digits. */
 export function kernelRecipeDigest(config: KernelConfig = 'lab'): string {
-  return getOrCreate(recipeDigests, config, () => hashRecipe(config));
+  return recipeDigests.getOrInsertComputed(config, () => hashRecipe(config));
 }
 
 /** Each run asks for the digest several times. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { getOrCreate, increment } from '../../base/collections/maps.ts';
+import { increment } from '../../base/collections/maps.ts';
 import { setFairTimeout } from './fair-timeout.ts';
 import type { Stall } from './sandbox.ts';
 import type { SandboxProcess } from './sandbox-process.ts';
@@ -112,7 +112,10 @@ export class KernelStatusSamples {
       case 'running-frames:': {
         const [device = '', count = '0'] = rest;
         const frames = Number(count);
-        const counter = getOrCreate(this.#receiveCountersByDevice, device, () => ({ first: frames, last: frames }));
+        const counter = this.#receiveCountersByDevice.getOrInsertComputed(device, () => ({
+          first: frames,
+          last: frames,
+        }));
         counter.last = frames;
         return;
       }

@@ -1,5 +1,4 @@
 import { shortChecksum } from '../../base/linux/hash/short-checksum.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { ADDED_FILES } from './debian/added-files.ts';
 import { getPackageLock } from './locks/package-lock.ts';
 import { ENGINE_NODEJS } from './build/engine-node.ts';
@@ -7,7 +6,7 @@ import { BASE_IMAGE, ENGINE_IMAGE, RECIPES, type BuiltInImageName } from './reci
 
 /** Returns a digest of a built-in image's inputs. It changes with the recipe and with the lock. */
 export function imageRecipeDigest(image: BuiltInImageName): string {
-  return getOrCreate(digestCache, `${image.name}@${image.release}`, () => shortDigest(recipeInputs(image)));
+  return digestCache.getOrInsertComputed(`${image.name}@${image.release}`, () => shortDigest(recipeInputs(image)));
 }
 
 const digestCache = new Map<string, string>();

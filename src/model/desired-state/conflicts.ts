@@ -1,4 +1,4 @@
-import { appendTo, getOrCreate } from '../../base/collections/maps.ts';
+import { appendTo } from '../../base/collections/maps.ts';
 import { hasQdiscImpairment } from './compose.ts';
 import { directionKey, type ImpairRule } from './direction-state.ts';
 import { frameClassKey } from './frame-class-key.ts';
@@ -50,7 +50,7 @@ export function findFaultConflict(effects: readonly DesiredEffect[]): FaultConfl
     appendTo(byNetem, `${direction} ${key}`, effect);
     // Loss and duplication are nftables rules, so they do not use one of the limited prio qdisc bands.
     if (key === '' || !hasQdiscImpairment(effect.impairment)) continue;
-    const faultByClass = getOrCreate(classes, direction, () => new Map());
+    const faultByClass = classes.getOrInsertComputed(direction, () => new Map());
     if (!faultByClass.has(key)) faultByClass.set(key, effect.fault);
   }
   for (const effectsOnNetem of byNetem.values()) {

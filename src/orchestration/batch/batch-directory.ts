@@ -1,7 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import type { Caller } from '../runner/caller.ts';
@@ -135,7 +134,7 @@ export class BatchDirectory {
       versions,
       buildId,
     ]);
-    return getOrCreate(this.#setupMatches, key, async () => {
+    return this.#setupMatches.getOrInsertComputed(key, async () => {
       for (const executor of this.#executors) {
         if (await executor.hasSameSetup?.(request, setup, this.#caller).catch(ignoreChaosError)) return true;
       }

@@ -1,6 +1,5 @@
 import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { withFileErrors } from '../../base/linux/fs/file-error.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
 import { listBoundPaths } from '../../model/topology/plan-copies.ts';
@@ -24,7 +23,7 @@ export class FileSnapshots implements Disposable {
   apply(request: BatchRequest): { readonly request: BatchRequest; readonly changed: readonly string[] } {
     if (request.files.length === 0) return { request, changed: [] };
     const files = request.files.map(({ name, path: original }) => {
-      const path = getOrCreate(this.#copies, original, () => this.#copy(original));
+      const path = this.#copies.getOrInsertComputed(original, () => this.#copy(original));
       return { name, path, digest: digestSource(path) };
     });
     const copies = request.files.map(({ name, path }) => ({ from: path, to: name }));

@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import type { FinishedResult } from '../batch/events.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { formatCount } from '../../base/text/format.ts';
 import { NO_FAULTS, type HuntHistory } from '../../search/hunt/hunt.ts';
@@ -97,7 +96,7 @@ export class HuntRuns {
     this.#unusedKeys.delete(key);
     const [oldest] = this.#recent.keys();
     if (oldest !== undefined && this.#recent.size > MAX_RECENT_RUNS) this.#recent.delete(oldest);
-    return getOrCreate(this.#recent, key, () =>
+    return this.#recent.getOrInsertComputed(key, () =>
       this.batch
         .run({
           key,

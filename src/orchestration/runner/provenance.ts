@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { compareText } from '../../base/collections/lists.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { toShortHex } from '../../base/linux/hash/short-checksum.ts';
 import { listDirectory } from '../../base/linux/fs/list-directory.ts';
 import { readPackageManifest } from '../../base/linux/paths/npm-packages.ts';
@@ -73,7 +72,7 @@ const SANDBOX_MODULES = /^(?:engine-main|worker|re2js|quorum-run|replication-run
 
 /** Returns the first 16 hex digits of the SHA-256 of the programs that run inside a sandbox. */
 export function engineDigest(): string {
-  return getOrCreate(engineDigestByBuild, buildId(), hashEngine);
+  return engineDigestByBuild.getOrInsertComputed(buildId(), hashEngine);
 }
 
 /** Hashing reads 7 MB. A server or a queue worker can outlive a build. */

@@ -1,5 +1,4 @@
 import { maxOf, minOf } from '../../base/collections/lists.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import type { LedgerLog, LedgerRequestEvent } from './ledger-log.ts';
 import { parseMemberContents } from './record-outcomes.ts';
 
@@ -73,7 +72,7 @@ function numberOperations(operations: readonly UnnumberedOperation[], startNs: n
 function buildSetHistory(log: LedgerLog): readonly UnnumberedOperation[] {
   const elements = new Map<string, number>();
   const toElement = (client: string, record: number): number =>
-    getOrCreate(elements, `${record} ${client}`, () => elements.size);
+    elements.getOrInsertComputed(`${record} ${client}`, () => elements.size);
   const appends = log.requests.filter((request) => request.does === 'append');
   const adds = interleave(appends, ({ client, record }) => ({ f: 'add', value: toElement(client, record), record }));
   if (log.contents.length === 0) return adds;

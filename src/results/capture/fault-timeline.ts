@@ -1,5 +1,5 @@
 import { maxOf, unique } from '../../base/collections/lists.ts';
-import { appendTo, getOrCreate } from '../../base/collections/maps.ts';
+import { appendTo } from '../../base/collections/maps.ts';
 import { partitionPoint } from '../../base/collections/partition-point.ts';
 import type { RunEvent } from '../../model/events/events.ts';
 import type { Direction } from '../../model/desired-state/desired-effect.ts';
@@ -61,8 +61,8 @@ export class WireFaultTimeline {
         // A kernel timer that is due in the same nanosecond sends its frame before the fault ends.
         if (last !== undefined) last.toNs = event.to + 1;
       } else if (event.type === 'dose' || event.type === 'in-force') {
-        const steps = getOrCreate(stepsByDirection, `${event.link} ${event.direction}`, () => new Map());
-        const quantities = getOrCreate(steps, event.step, () => new Set());
+        const steps = stepsByDirection.getOrInsertComputed(`${event.link} ${event.direction}`, () => new Map());
+        const quantities = steps.getOrInsertComputed(event.step, () => new Set());
         if (event.type !== 'dose') continue;
         quantities.add(event.quantity);
         if (COUNTED_DROP_QUANTITIES.includes(event.quantity) && event.hit !== 0) quantities.add('dropped');
@@ -73,7 +73,7 @@ export class WireFaultTimeline {
     for (const [key, steps] of stepsByDirection) {
       // One `in-force` event names all steps that changed at its time. An unfinished step has no other record.
       const unfinished = [...steps.keys()].flatMap((names) => names.split(' ')).filter(isUnfinished);
-      for (const step of unfinished) getOrCreate(steps, step, () => new Set());
+      for (const step of unfinished) steps.getOrInsertComputed(step, () => new Set());
       const effects = [...steps].map(([step, quantities]) => ({
         step,
         quantities,

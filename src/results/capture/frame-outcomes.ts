@@ -1,5 +1,4 @@
 import type { TimeSpan } from '../../base/collections/time-span.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { partitionPoint } from '../../base/collections/partition-point.ts';
 import type { Direction, Impairment } from '../../model/desired-state/desired-effect.ts';
 import { InFlightFrames, hashFrame, type EnteredFrame } from './in-flight-frames.ts';
@@ -19,7 +18,7 @@ class FrameComments {
    * @param delayNs appended to the text, unless it is 0
    */
   set(index: number, text: string, delayNs = 0): void {
-    const textId = getOrCreate(this.#textIds, text, () => this.#texts.push(text) - 1);
+    const textId = this.#textIds.getOrInsertComputed(text, () => this.#texts.push(text) - 1);
     const chunk = (this.#chunks[Math.floor(index / CHUNK_FRAMES)] ??= new Uint32Array(2 * CHUNK_FRAMES));
     chunk.set([textId, Math.round(delayNs / 1e3)], 2 * (index % CHUNK_FRAMES));
   }
@@ -144,8 +143,7 @@ export class FrameOutcomes {
   add({ tNs, link, direction, isLeaving, bytes }: WireFrameObservation): void {
     const index = this.#count++;
     this.#lastNs = Math.max(this.#lastNs, tNs);
-    const tracker = getOrCreate(
-      this.#trackers,
+    const tracker = this.#trackers.getOrInsertComputed(
       `${link} ${direction}`,
       () =>
         new DirectionTracker(

@@ -1,6 +1,5 @@
 /** A scenario lists its earlier names under `formerly`, and takes over the runs that were stored under these names. */
 import { unique } from '../../base/collections/lists.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { formatList } from '../../base/text/format.ts';
 import type { MissingEvidence } from './compare/comparison.ts';
 import type { HistoryData } from './history-data.ts';
@@ -56,7 +55,7 @@ function findScenarioRenames(runs: RunEntries): readonly ScenarioRename[] {
   if (runs.every(({ formerly }) => formerly === undefined)) return [];
   const originals = runs.filter(({ isReplay }) => isReplay !== true).sort(byInvocation);
   const commandsByName = new Map<string, Set<string>>();
-  const getCommands = (name: string): Set<string> => getOrCreate(commandsByName, name, () => new Set<string>());
+  const getCommands = (name: string): Set<string> => commandsByName.getOrInsertComputed(name, () => new Set<string>());
   const renames: ScenarioRename[] = [];
   const lastRuns = new Map<string, RunEntry>();
   // A revert removes the `formerly` line too. The old name then returns with its old content, or in its successor's file.

@@ -1,4 +1,4 @@
-import { getOrCreate, increment } from '../../base/collections/maps.ts';
+import { increment } from '../../base/collections/maps.ts';
 import type { Trial } from './findings/shrink.ts';
 import { isUndecided, type RunSummary } from './run-summary.ts';
 import type { ScheduleSource } from './search/schedule-source.ts';
@@ -77,16 +77,16 @@ export class Coverage {
     if (isUndecided(summary)) this.undecidedReasons.push(summary.reason);
     const kinds = summary.blamedSteps.slice(0, 1).map((index) => schedule.steps[index]?.fault.kind);
     const key = JSON.stringify([summary.cause ?? summary.reason, kinds]);
-    getOrCreate(this.inconclusive, key, () => ({ example: trial, count: 0 })).count += 1;
+    this.inconclusive.getOrInsertComputed(key, () => ({ example: trial, count: 0 })).count += 1;
   }
 
   /** Adds the states that a run has reached, without counting the run. */
   addStates({ outcome, goals, values, combinations, logMessages }: RunSummary): void {
     for (const { name, type, isMet } of goals) {
-      getOrCreate(this.goals, name, () => ({ type, count: 0 })).count += Number(isMet);
+      this.goals.getOrInsertComputed(name, () => ({ type, count: 0 })).count += Number(isMet);
     }
     for (const [signal, seen] of values) {
-      const all = getOrCreate(this.values, signal, () => new Set());
+      const all = this.values.getOrInsertComputed(signal, () => new Set());
       for (const value of seen) all.add(value);
     }
     for (const feature of combinations) this.combinations.add(feature);

@@ -1,5 +1,4 @@
 import { unique } from '../../base/collections/lists.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { listCommandWords, recognizeStore } from '../../model/topology/container/container-software.ts';
 import {
   groupLinksByNode,
@@ -101,7 +100,7 @@ export class HuntedLab {
    */
   identifyTarget({ kind, settings }: WrittenFault): string | undefined {
     const written = Object.fromEntries(targetKeys.flatMap((key) => (key in settings ? [[key, settings[key]]] : [])));
-    return getOrCreate(this.#targets, JSON.stringify([kind, written]), () => {
+    return this.#targets.getOrInsertComputed(JSON.stringify([kind, written]), () => {
       const target = findWrittenTarget(getTargetLab(this.plan), faultKinds[kind]!, written);
       if (target === undefined) return undefined;
       const { directions, endpoints, nodes = [] } = target;
@@ -117,7 +116,7 @@ export class HuntedLab {
 
   /** Returns a text that is equal for interchangeable nodes, such as the members of a cluster. */
   getRole(name: string): string {
-    return getOrCreate(this.#roles, name, () => {
+    return this.#roles.getOrInsertComputed(name, () => {
       const found = this.findNode(name);
       return found === undefined ? name : `${found.links.length} ${describeSoftware(found)}`;
     });

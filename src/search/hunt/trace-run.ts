@@ -1,7 +1,6 @@
 import { getSignalValueAt, type SignalHistory } from '../../results/check/log/signal-history.ts';
 import { hashText } from '../../base/collections/hash-text.ts';
 import { sampleEvenly, unique } from '../../base/collections/lists.ts';
-import { getOrCreate } from '../../base/collections/maps.ts';
 import type { SignalValue } from '../../model/signal/expression.ts';
 import { NS_PER_MS } from '../../input/scenario/units.ts';
 import type { RunSummary } from './run-summary.ts';
@@ -35,7 +34,7 @@ export function traceSignals(
   const combinations = new Set<number>();
   const firstTimesMs = new Map<number, number>();
   for (const { name, atNs, value } of timeline) {
-    const seen = getOrCreate(values, name, () => new Set());
+    const seen = values.getOrInsertComputed(name, () => new Set());
     if (value !== null && seen.size < MAX_VALUES_PER_SIGNAL) seen.add(String(value));
     changed.delete(name);
     const isTotal = typeof value === 'number' && value > MAX_STATE_COUNT;
@@ -45,7 +44,7 @@ export function traceSignals(
       for (const other of changed.values()) combinations.add((feature + other) >>> 0);
     }
     if (value !== initial.get(name) && changed.size < MAX_PAIRED_SIGNALS) changed.set(name, feature);
-    if (!isTotal) getOrCreate(firstTimesMs, feature, () => Math.ceil(atNs / NS_PER_MS));
+    if (!isTotal) firstTimesMs.getOrInsertComputed(feature, () => Math.ceil(atNs / NS_PER_MS));
   }
   return {
     values: [...values].map(([name, seen]) => [name, [...seen]]),

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { formatFaultName } from '../../plugins/fault/fault-name.ts';
 import type { PlannedStep } from '../../experiment/plan/plan.ts';
 import {
@@ -160,6 +159,6 @@ class TrialRunner {
 
   #getTrial(without: readonly string[]): OpenTrial {
     const variant = { ...this.#base, without: [...this.#base.without, ...without] };
-    return getOrCreate(this.#cache, without.join(' '), () => ({ ...variant, samples: [] }));
+    return this.#cache.getOrInsertComputed(without.join(' '), () => ({ ...variant, samples: [] }));
   }
 }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../base/collections/maps.ts';
 import { maxOf } from '../../base/collections/lists.ts';
 import type { TimeSpan } from '../../base/collections/time-span.ts';
 import { classifyFrame } from './classify-frame.ts';
@@ -34,7 +33,7 @@ export function findStreams(frames: Iterable<TrafficFrame>, links: ReadonlySet<s
     const frame = tNs < period.fromNs ? undefined : classifyFrame(bytes);
     if (frame === undefined) continue;
     // A frame is first seen at the node that sends it, and only then at the switches on its way.
-    const stream = getOrCreate(streams, frame.key, () => ({
+    const stream = streams.getOrInsertComputed(frame.key, () => ({
       description: `${frame.describe()} from ${sender}`,
       timesNs: [],
     }));

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../collections/maps.ts';
 import {
   NLM_F,
   attribute,
@@ -44,7 +43,7 @@ export interface ChainSwitch {
 export function switchChains(socket: NetlinkSocket, table: string, switches: readonly ChainSwitch[]): void {
   if (requestCache.size > MAX_CACHED_SWITCHES) requestCache.clear();
   const requests = switches.flatMap((each) =>
-    getOrCreate(requestCache, `${table} ${each.from} ${each.to ?? ''}`, () => buildRequests(table, each)),
+    requestCache.getOrInsertComputed(`${table} ${each.from} ${each.to ?? ''}`, () => buildRequests(table, each)),
   );
   if (requests.length > 0) socket.transaction(NFNL_SUBSYS_NFTABLES, requests);
 }

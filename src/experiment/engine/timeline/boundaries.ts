@@ -1,4 +1,4 @@
-import { getOrCreate, getOwn } from '../../../base/collections/maps.ts';
+import { getOwn } from '../../../base/collections/maps.ts';
 import type { DesiredEffect } from '../../../model/desired-state/desired-effect.ts';
 import type { FaultKind, FaultPhase, FaultSpan } from '../../../plugins/fault/fault.ts';
 import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
@@ -215,7 +215,7 @@ class BoundaryBuilder {
   }
 
   #getDraft(ns: number): BoundaryDraft {
-    return getOrCreate(this.#draftsByTime, ns, () => ({
+    return this.#draftsByTime.getOrInsertComputed(ns, () => ({
       stepChanges: [],
       nodeChanges: [],
       keptFaults: [],

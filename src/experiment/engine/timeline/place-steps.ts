@@ -1,5 +1,4 @@
 import { minOf } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { FaultSpan } from '../../../plugins/fault/fault.ts';
 import type { PlannedFault } from '../../../plugins/fault/planned-fault.ts';
 import type { PlannedStep, WindowBoundary } from '../../plan/plan.ts';
@@ -104,7 +103,7 @@ class StepPlacer {
   }
 
   #place(step: PlannedStep): StepPlacement {
-    return getOrCreate(this.#placements, step.id, () => this.#placeNew(step));
+    return this.#placements.getOrInsertComputed(step.id, () => this.#placeNew(step));
   }
 
   #placeNew(step: PlannedStep): StepPlacement {

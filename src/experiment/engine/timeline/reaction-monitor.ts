@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { faultDirectionKey } from '../../../model/desired-state/direction-state.ts';
 import { formatFaultName } from '../../../plugins/fault/fault-name.ts';
 import type { FaultSpan } from '../../../plugins/fault/fault.ts';
@@ -30,7 +29,7 @@ export class ReactionMonitor {
   async prepare({ steps, topology }: Pick<Plan, 'steps' | 'topology'>): Promise<void> {
     const getListener: GetReactionListener = <L extends ReactionListener>(
       ListenerClass: new (topology: Topology) => L,
-    ): L => getOrCreate(this.#listeners, ListenerClass, () => new ListenerClass(topology)) as L;
+    ): L => this.#listeners.getOrInsertComputed(ListenerClass, () => new ListenerClass(topology)) as L;
     for (const step of steps) {
       for (const [index, fault] of step.faults.entries()) {
         const kind = faultKinds[fault.kind];

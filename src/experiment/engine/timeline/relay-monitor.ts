@@ -1,4 +1,4 @@
-import { appendTo, getOrCreate } from '../../../base/collections/maps.ts';
+import { appendTo } from '../../../base/collections/maps.ts';
 import { formatFaultName } from '../../../plugins/fault/fault-name.ts';
 import {
   findPossibleRelays,
@@ -149,7 +149,7 @@ class PartitionWatch {
       if (this.#lab.node(name).status === undefined || hasOneLink) return undefined;
     } else if (!isSwitch && !hasOneLink && !this.#partition.hosts.some(isVendor)) {
       // A gateway also routes to other networks, so the addresses decide. Those of a vendor node are unknown.
-      const flows = this.#read(name, () => getOrCreate(this.#flows, name, () => new ForwardedFlows()).list());
+      const flows = this.#read(name, () => this.#flows.getOrInsertComputed(name, () => new ForwardedFlows()).list());
       const crossing = this.#findCrossing(name, flows ?? []);
       return crossing && `routed packets ${crossing}`;
     }

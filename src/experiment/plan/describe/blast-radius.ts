@@ -1,5 +1,4 @@
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { FaultKind } from '../../../plugins/fault/fault.ts';
 import { getMovePorts } from '../../../plugins/fault/move/move.ts';
 import { getPossibleTargets, type PlannedFault } from '../../../plugins/fault/planned-fault.ts';
@@ -206,7 +205,7 @@ function findAffectedDirections(
     for (const fault of step.faults) {
       for (const impact of getImpacts(fault)) {
         const key = `${impact.link} ${impact.direction}`;
-        const entry = getOrCreate(found, key, () => ({ effects: new Set<LinkEffect>(), steps: [] }));
+        const entry = found.getOrInsertComputed(key, () => ({ effects: new Set<LinkEffect>(), steps: [] }));
         entry.effects.add(impact.effect);
         entry.steps.push(step);
       }

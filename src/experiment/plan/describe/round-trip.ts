@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { formatDuration, formatRatio } from '../../../input/scenario/quantity-format.ts';
 import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
@@ -22,7 +21,7 @@ export function describeRoundTrips(step: PlannedStep, { links }: Topology, kinds
     for (const direction of fault.target.directions) {
       const impairment = getImpairment(fault, direction, kinds);
       if (impairment === undefined) continue;
-      const link = getOrCreate(byLink, direction.link, () => new Map());
+      const link = byLink.getOrInsertComputed(direction.link, () => new Map());
       const before = link.get(direction.direction);
       link.set(direction.direction, before === undefined ? impairment : combineImpairments(before, impairment));
     }

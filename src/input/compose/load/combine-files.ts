@@ -153,9 +153,7 @@ class ServiceExtender {
         { written: empty, normalized: empty },
       );
     };
-    const document = this.#files.get(path) ?? read();
-    this.#files.set(path, document);
-    return document;
+    return this.#files.getOrInsertComputed(path, read);
   }
 }
 

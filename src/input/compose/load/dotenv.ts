@@ -30,15 +30,15 @@ export function readEnvFiles(
   sources: ProjectSources,
 ): Map<string, Value & { readonly data: string }> {
   const variables = new Map<string, Value & { readonly data: string }>();
-  const cache = parsedFiles.get(sources) ?? new Map<string, readonly Assignment[]>();
-  parsedFiles.set(sources, cache);
+  const cache = parsedFiles.getOrInsertComputed(sources, () => new Map());
   for (const file of files.filter(({ problem }) => problem === undefined)) {
     const [path, format] = [getText(file, 'path'), getText(file, 'format')];
     const source = sources.read(path, file.position, get(file, 'required')?.data !== false)?.replace(/^\uFEFF/u, '');
     if (source === undefined) continue;
     const parse = format === 'raw' ? parseRaw : parseDotenv;
-    const assignments = cache.get(format + path) ?? parse(source, sources.formatPath(path), sources);
-    cache.set(format + path, assignments);
+    const assignments = cache.getOrInsertComputed(format + path, () =>
+      parse(source, sources.formatPath(path), sources),
+    );
     sources.countValues(assignments.length, file.position);
     const lookUpAll: VariableLookup = (name) => lookUp(name) ?? variables.get(name)?.data;
     for (const { name, text, isLiteral, position } of assignments) {

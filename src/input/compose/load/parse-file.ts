@@ -44,8 +44,7 @@ export function evaluateDocument(document: YamlNodeRef, file: ParsedFile, { sour
   const evaluate = ({ node, offset, tag }: YamlNodeRef, keyPosition?: SourcePosition): Value => {
     const position = file.positionAt(offset);
     if (tag === '!reset') return { data: null, position, tag };
-    const content = cache.get(node) ?? evaluateNode(node, tag, position);
-    cache.set(node, content);
+    const content = cache.getOrInsertComputed(node, () => evaluateNode(node, tag, position));
     return { ...content, position, keyPosition, tag: tag === '!override' ? tag : undefined };
   };
   const evaluateNode = (node: YamlNode, tag: string | undefined, position: SourcePosition): Value => {

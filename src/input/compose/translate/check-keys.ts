@@ -8,9 +8,7 @@ import type { Translation } from './translation.ts';
 export function checkKeys(translation: Translation): void {
   const ignoredKeys = new Map<string, { readonly path: YamlPath; readonly names: Set<string> }>();
   const ignore = (path: YamlPath, name: string, message: string): void => {
-    const group = ignoredKeys.get(message) ?? { path, names: new Set() };
-    ignoredKeys.set(message, group);
-    group.names.add(name);
+    ignoredKeys.getOrInsert(message, { path, names: new Set() }).names.add(name);
   };
   const visit = (parent: unknown, parentPath: YamlPath, prefix: string, keys: KeyTable): void => {
     for (const [key, value] of isMap(parent) ? Object.entries(parent) : []) {

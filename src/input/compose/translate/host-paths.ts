@@ -1,5 +1,4 @@
 import { basename, dirname, relative } from 'node:path';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { isAtOrBelow } from '../../../model/service/disks.ts';
 import type { HostEntry } from '../../../model/topology/container/container-mounts.ts';
@@ -56,7 +55,7 @@ export class HostPathChecker {
       const subject = path === source ? 'it' : `it leads to ${path}, which`;
       return refuse(`${subject} belongs to the system of this machine`, 'use a named volume, or a path in the project');
     }
-    const content = getOrCreate(this.#contents, path, () => this.#files.inspect(path));
+    const content = this.#contents.getOrInsertComputed(path, () => this.#files.inspect(path));
     const innerSocket = content.omitted.find((each) => RUNTIME_SOCKET.test(basename(each.path)));
     if (innerSocket !== undefined) return refuseSocket(innerSocket.path);
     if (content.problem !== undefined) return refuse(content.problem, 'bind only the files that the service needs');

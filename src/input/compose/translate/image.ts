@@ -1,5 +1,4 @@
 import { isJsonEqual } from '../../../base/collections/is-json-equal.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { isImageReference, normalizeImageReference } from '../../../model/service/image-reference.ts';
 import type { ImageBuild } from '../../../model/topology/container/container-image.ts';
 import type { TopologyNode } from '../../../model/topology/topology.ts';
@@ -28,8 +27,7 @@ export function translateImage(
     const expected = 'the name of a container image, such as redis:7.4';
     translation.refuse(imagePath, { message: `'${image}' is not a valid image name`, expected });
   }
-  const builds = buildsByTranslation.get(translation) ?? collectBuilds(translation);
-  buildsByTranslation.set(translation, builds);
+  const builds = buildsByTranslation.getOrInsertComputed(translation, collectBuilds);
   // A service can run the image that another service builds.
   const build = image === writtenImage ? builds.get(normalizeImageReference(image))?.build : undefined;
   const buildAliases = [...builds.values()].flatMap((each) =>
@@ -77,7 +75,7 @@ function collectBuilds(translation: Translation): ReadonlyMap<string, NamedBuild
     };
     const addName = (image: string, ...path: readonly (string | number)[]): void => {
       const key = normalizeImageReference(image);
-      const first = getOrCreate(builds, key, () => ({ name: image, build }));
+      const first = builds.getOrInsertComputed(key, () => ({ name: image, build }));
       if (isJsonEqual(first.build, build) || !usedImages.has(key)) return;
       translation.refuse(['services', name, ...path], {
         message: `another service builds ${image} differently, and Docker would run only one of the two builds`,

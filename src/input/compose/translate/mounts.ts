@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { appendTo, getOrCreate } from '../../../base/collections/maps.ts';
+import { appendTo } from '../../../base/collections/maps.ts';
 import type { YamlPath } from '../../scenario/yaml/yaml.ts';
 import { isAtOrBelow } from '../../../model/service/disks.ts';
 import type {
@@ -41,7 +41,7 @@ export function translateMounts(
     // One volume holds a bound directory and all bound paths below it. Its name must not depend on the machine.
     let top = host;
     for (let path = host.path; path !== '/'; path = posix.dirname(path)) top = hostPaths.get(path) ?? top;
-    const volume = getOrCreate(hostVolumes, top.path, () => `host path ${hostVolumes.size + 1}`);
+    const volume = hostVolumes.getOrInsertComputed(top.path, () => `host path ${hostVolumes.size + 1}`);
     const subpath = top.type === 'file' ? 'file' : posix.relative(top.path, host.path);
     return {
       ...rest,

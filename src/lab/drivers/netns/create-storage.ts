@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
 import type { ImageConfig } from '../../../model/topology/image-manifest.ts';
 import { canBeDisk } from '../../../model/service/disks.ts';
@@ -38,7 +37,7 @@ export function createContainerStorage(
   );
   const volumes = new Map<string, ContainerVolume>();
   const getVolume = ({ volume, tmpfsOptions }: VolumeMount): ContainerVolume =>
-    getOrCreate(volumes, volume, () => {
+    volumes.getOrInsertComputed(volume, () => {
       const directory = `${STORAGE_DIRECTORY}/volumes/${volumes.size}`;
       if (tmpfsOptions === undefined) return new ContainerVolume(directory, losingPower.has(volume));
       return new ContainerVolume(directory, false, parseTmpfsOptions(tmpfsOptions).data.join(','));

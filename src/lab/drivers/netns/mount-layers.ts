@@ -1,6 +1,5 @@
 import { mkdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { libc } from '../../../base/linux/syscall/libc.ts';
 import {
   detectAttributeLayerMode,
@@ -44,7 +43,7 @@ export function mountLayers(layers: readonly string[], root: string, stagingDire
 }
 
 function withAttributes(layer: string, layerMode: AttributeLayerMode): readonly string[] {
-  return getOrCreate(directoriesByLayer, layer, () => {
+  return directoriesByLayer.getOrInsertComputed(layer, () => {
     const target = `${ATTRIBUTES_DIRECTORY}/${basename(layer)}`;
     return createAttributeLayer(layer, target, layerMode) ? [target, layer] : [layer];
   });

@@ -22,8 +22,7 @@ const hostsByTopology = new WeakMap<Topology, ReadonlyMap<string, NamedHost>>();
  */
 export function createHostsFile(topology: Topology, node: TopologyNode): string | undefined {
   if (node.networking !== undefined) return createContainerHostsFile(topology, node);
-  const hosts = hostsByTopology.get(topology) ?? listNamedHosts(topology);
-  hostsByTopology.set(topology, hosts);
+  const hosts = hostsByTopology.getOrInsertComputed(topology, listNamedHosts);
   const own = hosts.get(node.name);
   if (own === undefined) return undefined;
   const networks = new Set(own.addresses.map(({ network }) => network));

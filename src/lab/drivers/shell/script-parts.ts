@@ -1,5 +1,4 @@
 import { forEachChild, parse, type Command, type Redirected, type Statement, type SyntaxNode } from 'unbash';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 
 /** The error handling around a command. */
 interface Context {
@@ -69,7 +68,7 @@ const parsedScripts = new Map<string, ParsedScript>();
 /** The result is cached, because several nodes often run the same script. */
 export function parseScript(source: string): ParsedScript {
   if (parsedScripts.size > MAX_CACHED_SCRIPTS) parsedScripts.clear();
-  return getOrCreate(parsedScripts, source, () => ({
+  return parsedScripts.getOrInsertComputed(source, () => ({
     script: parse(source),
     jobControls: [...source.matchAll(JOB_CONTROL)],
   }));

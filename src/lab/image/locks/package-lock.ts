@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getOrCreate, getOwn } from '../../../base/collections/maps.ts';
+import { getOwn } from '../../../base/collections/maps.ts';
 import { RECIPES } from '../recipes.ts';
 import type { DebianRelease } from '../../../model/service/release.ts';
 
@@ -48,7 +48,7 @@ const lockCache = new Map<string, PackageLock>();
 
 function readLockCached(release: DebianRelease, image?: string): PackageLock {
   const file = lockFileName(release, image);
-  return getOrCreate(lockCache, file, () => readLock(release, file));
+  return lockCache.getOrInsertComputed(file, () => readLock(release, file));
 }
 
 /** Returns a name such as 'bookworm-amd64.lock.json' or 'bookworm-amd64.etcd.lock.json'. */

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { readIfExists } from '../../../base/linux/fs/read-or-default.ts';
 import { cacheDirectory, SHARED_CACHE } from '../../../base/linux/paths/cache-directory.ts';
 import { snapshotServer } from '../../../base/linux/debian/debian-mirror.ts';
@@ -21,7 +20,7 @@ function matchesLock({ name, release, layers }: ImageManifest, store: string): b
   if (builtIn === undefined || builtIn.name === ENGINE_IMAGE) return true;
   const statusFile = findStatusFile(layers.map((digest) => join(store, 'layers', digest)));
   if (statusFile === undefined) return false;
-  return getOrCreate(lockMatchCache, `${name}@${release} ${statusFile}`, () => {
+  return lockMatchCache.getOrInsertComputed(`${name}@${release} ${statusFile}`, () => {
     const installed = readInstalledVersions(statusFile);
     return Object.entries(getPackageLock(builtIn.release, builtIn.name).packages).every(
       ([packageName, { version }]) => (installed.get(packageName) ?? version) === version,

@@ -1,5 +1,4 @@
 import { constants } from 'node:fs';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { SafeExtractor } from '../../../base/linux/fs/safe-extractor.ts';
 import {
   ATTRIBUTES_FILE,
@@ -41,7 +40,9 @@ export function unpackExportedImages(archive: string, directory: string): void {
       extractor.addWithContent({ name, type, mode, linkname: linkTarget, mtime: modifiedS }, readContent(original));
     }
     if (isLegacy) {
-      getOrCreate(attributesByLayer, layer, () => new Map<string, FileAttributes>()).set(pathInLayer, attributes);
+      attributesByLayer
+        .getOrInsertComputed(layer, () => new Map<string, FileAttributes>())
+        .set(pathInLayer, attributes);
     }
   }
   for (const [layer, attributesByPath] of attributesByLayer) {

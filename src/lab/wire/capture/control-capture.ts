@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { TimestampConverter } from '../../../base/linux/syscall/clock.ts';
 import {
   CONTROL_TRAFFIC_FILTER,
@@ -107,7 +106,7 @@ export class ControlCapture {
   }
 
   #nodeCapture({ node, netnsFd }: WireEndSpec): NodeCapture {
-    return getOrCreate(this.#nodeCaptures, node, () => {
+    return this.#nodeCaptures.getOrInsertComputed(node, () => {
       const capture = inNetns(netnsFd, () => new NodeCapture(this.#clock));
       for (const fd of capture.fds) this.#watch(fd);
       return capture;

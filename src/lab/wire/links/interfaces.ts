@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { AddressMessage } from '../../../base/linux/rtnetlink/address.ts';
 import type { LinkMessage, LinkStack } from '../../../base/linux/rtnetlink/link.ts';
 import type { LinkNamespaceReport } from '../link-namespace.ts';
@@ -33,7 +32,7 @@ export class InterfaceTable {
 
   /** Applies a message. Returns the change, or undefined if nothing changed. */
   apply(nsid: number, message: LinkMessage): InterfaceChange | undefined {
-    const interfaces = getOrCreate(this.#byNsid, nsid, () => new Map());
+    const interfaces = this.#byNsid.getOrInsertComputed(nsid, () => new Map());
     this.#missingFromDump.get(nsid)?.delete(message.index);
     const before = interfaces.get(message.index);
     if (message.removed && !message.isFromBridge) return this.#remove(nsid, message.index);
@@ -147,7 +146,7 @@ export class AddressTable {
 
   /** Applies a message. Returns the added or removed address, or undefined if nothing changed. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
-    const addresses = getOrCreate(this.#byNsid, nsid, () => new Map());
+    const addresses = this.#byNsid.getOrInsertComputed(nsid, () => new Map());
     const key = `${message.index}/${message.address}`;
     this.#missingFromDump.get(nsid)?.delete(key);
     const existing = addresses.get(key);

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { inNetns } from '../../../base/linux/syscall/namespaces.ts';
 import { NETLINK_FAMILY, NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { switchChains, type ChainSwitch } from '../../../base/linux/nftables/switch-chains.ts';
@@ -30,7 +29,7 @@ export class NetnsHandles {
 
   /** Returns a node's handle, and opens it on first use. */
   forNode(node: string, netnsFd: number): NetnsHandle {
-    return getOrCreate(this.#nodes, node, () => inNetns(netnsFd, () => openNetnsHandle(node, NODE_RULES)));
+    return this.#nodes.getOrInsertComputed(node, () => inNetns(netnsFd, () => openNetnsHandle(node, NODE_RULES)));
   }
 
   /** Opens a handle for the new namespace of a node that has booted. Its counters continue from their old values. */

@@ -1,6 +1,5 @@
 import { isJsonEqual } from '../../../base/collections/is-json-equal.ts';
 import { minOf } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { SystemCallError } from '../../../base/linux/syscall/libc.ts';
 import { inNetns } from '../../../base/linux/syscall/namespaces.ts';
 import type { NetlinkMessage } from '../../../base/linux/netlink/message.ts';
@@ -142,7 +141,7 @@ export class RouteMonitor {
 
   #markChanged(node: WatchedNode): NodeRoutingState {
     this.#changedNodes.add(node);
-    return getOrCreate(this.#nodes, node, () => ({
+    return this.#nodes.getOrInsertComputed(node, () => ({
       mirror: new RouteMirror(),
       staleParts: new Set(ALL_PARTS),
       network: undefined,

@@ -1,6 +1,5 @@
 import { catchError } from '../../../base/errors/catch-error.ts';
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { deleteLink, deleteLinksTogether, getLink, setLinkUp } from '../../../base/linux/rtnetlink/link.ts';
 import { LOCAL_NSID } from './rtnetlink-listener.ts';
@@ -127,7 +126,7 @@ export class WireSet {
   }
 
   #upsertWire(spec: WireSpec): Wire {
-    const wire = getOrCreate(this.#byLink, spec.link, () => this.#createWire(spec));
+    const wire = this.#byLink.getOrInsertComputed(spec.link, () => this.#createWire(spec));
     wire.spec = spec;
     for (const end of bothEnds(wire)) {
       end.spec = spec[end.side];

@@ -1,5 +1,5 @@
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate, increment, memoizeByIdentity } from '../../../base/collections/maps.ts';
+import { increment, memoizeByIdentity } from '../../../base/collections/maps.ts';
 import { omitUndefined } from '../../../base/collections/omit-undefined.ts';
 import { readNftCounters } from '../../../base/linux/nftables/counters.ts';
 import { faultDirectionKey } from '../../../model/desired-state/direction-state.ts';
@@ -107,7 +107,11 @@ export class CounterVerification {
     return state.drops
       .filter(({ changes }) => changes === true)
       .map(({ fault, ratio }) => {
-        return { fault, ratio, tally: getOrCreate(this.#varyingLossTallies, faultDirectionKey(state, fault), create) };
+        return {
+          fault,
+          ratio,
+          tally: this.#varyingLossTallies.getOrInsertComputed(faultDirectionKey(state, fault), create),
+        };
       });
   }
 
@@ -139,7 +143,11 @@ export class CounterVerification {
   }
 
   #getTally(key: string): NetemDropTally {
-    return getOrCreate(this.#netemDropTallies, key, () => ({ total: sumCounts([]), last: sumCounts([]), starts: 0 }));
+    return this.#netemDropTallies.getOrInsertComputed(key, () => ({
+      total: sumCounts([]),
+      last: sumCounts([]),
+      starts: 0,
+    }));
   }
 
   /** Records queued frames that the kernel discards because the receiving end loses carrier. */

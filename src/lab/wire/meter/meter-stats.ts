@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { directionKey, faultDirectionKey } from '../../../model/desired-state/direction-state.ts';
 import type { FaultTiming } from './expected-transit.ts';
 import { DelayEstimator, RateEstimator, type TimingEstimate } from './estimators.ts';
@@ -30,7 +29,7 @@ export class MeterStats {
   }
 
   #statsFor(wireDirection: WireDirection, { fault }: FaultTiming): FaultMeterStats {
-    return getOrCreate(this.#stats, faultDirectionKey(wireDirection, fault), () => {
+    return this.#stats.getOrInsertComputed(faultDirectionKey(wireDirection, fault), () => {
       const estimators = { delay: new DelayEstimator(), rate: new RateEstimator() };
       return { wireDirection, fault, ...estimators, hasDelay: false, hasJitter: false, hasRate: false };
     });

@@ -1,6 +1,6 @@
 import { catchError } from '../../../base/errors/catch-error.ts';
 import { sumBy } from '../../../base/collections/lists.ts';
-import { getOrCreate, memoizeByIdentity } from '../../../base/collections/maps.ts';
+import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import type { NetlinkRequest } from '../../../base/linux/netlink/message.ts';
 import { NetlinkError } from '../../../base/linux/netlink/socket.ts';
 import { decodeQdisc, getQdisc, queuedPackets } from '../../../base/linux/rtnetlink/qdisc.ts';
@@ -106,7 +106,7 @@ export class StateApplier {
     const { wires, qdiscSupport } = this.#context;
     const create = (): DirectionQueue =>
       new DirectionQueue(wires.get(wireDirection.link), wireDirection.direction, qdiscSupport);
-    return getOrCreate(this.#queues, directionKey(wireDirection), create);
+    return this.#queues.getOrInsertComputed(directionKey(wireDirection), create);
   }
 
   /** Applies the permanent properties of new wires. A rebuilt wire already has a queue, which restores them. */

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { NetlinkRequest } from '../../../base/linux/netlink/message.ts';
 import { describeNetem } from '../../../base/linux/rtnetlink/describe-netem.ts';
 import {
@@ -232,14 +231,14 @@ export class DirectionQueue {
 
   #getBandNetem(band: number): NetemQdisc {
     const getLocation = (): QdiscLocation => bandNetemLocation(this.#device, band);
-    return getOrCreate(this.#bandNetems, band, () => new NetemQdisc(getLocation, false));
+    return this.#bandNetems.getOrInsertComputed(band, () => new NetemQdisc(getLocation, false));
   }
 
   /** A class with a rate has a queue as long as the link's. netem also counts the frame that it is sending. */
   #changeBandRate(band: number, rateBitPerSec: number): NetlinkRequest | undefined {
     if (rateBitPerSec === 0) return this.#bandQueues.get(band)?.change(NEUTRAL_NETEM);
     const getLocation = (): QdiscLocation => bandQueueLocation(this.#device, band);
-    const queue = getOrCreate(this.#bandQueues, band, () => new NetemQdisc(getLocation, false));
+    const queue = this.#bandQueues.getOrInsertComputed(band, () => new NetemQdisc(getLocation, false));
     return queue.change({ ...NEUTRAL_NETEM, rateBitPerSec }, this.#limitPackets + 1);
   }
 

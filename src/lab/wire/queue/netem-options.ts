@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { NETEM_LOSS, TCA_NETEM } from '../../../base/linux/rtnetlink/describe-netem.ts';
 import { U32_MAX, attribute } from '../../../base/linux/netlink/message.ts';
 import { buildDelayTable, type DelayTable, type JitterPart } from '../../../model/desired-state/delay-table.ts';
@@ -67,7 +66,7 @@ export const NEUTRAL_NETEM_OPTIONS: Buffer = encodeNetemOptions(NEUTRAL_NETEM);
 
 /** Returns a cached delay table. Computing one takes up to 50 ms because of the convolution. */
 export function jitterTable(jitters: readonly JitterPart[]): DelayTable {
-  return getOrCreate(delayTableCache, JSON.stringify(jitters), () => buildDelayTable(jitters));
+  return delayTableCache.getOrInsertComputed(JSON.stringify(jitters), () => buildDelayTable(jitters));
 }
 
 function lossAttributes(loss: LossModel): readonly Buffer[] {

@@ -1,5 +1,5 @@
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate, memoizeByIdentity } from '../../../base/collections/maps.ts';
+import { memoizeByIdentity } from '../../../base/collections/maps.ts';
 import { readJumpTarget, type ChainSwitch } from '../../../base/linux/nftables/switch-chains.ts';
 import { splitAndTrim } from '../../../base/text/split-and-trim.ts';
 import type { LinkDirectionState } from '../../../model/desired-state/steering.ts';
@@ -93,7 +93,7 @@ export class FaultRules {
 
   #missingSharedCommands(state: LinkDirectionState, netns: NetnsHandle): readonly string[] {
     const { table, hook } = netns.ruleLocation;
-    const created = getOrCreate(this.#createdSharedRules, netns, () => new Set<string>());
+    const created = this.#createdSharedRules.getOrInsertComputed(netns, () => new Set<string>());
     return listSharedRules(state, hook).flatMap(({ name, define }) => {
       if (created.has(name)) return [];
       created.add(name);
@@ -149,7 +149,7 @@ export class FaultRules {
   }
 
   #getHookState(name: string): HookState {
-    return getOrCreate(this.#hooks, name, () => ({ chains: new Map(), chainCount: 0, activeRules: null }));
+    return this.#hooks.getOrInsertComputed(name, () => ({ chains: new Map(), chainCount: 0, activeRules: null }));
   }
 
   /** Returns a direction's rules as the kernel lists them, one string per rule. */

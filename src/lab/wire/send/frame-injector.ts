@@ -1,5 +1,4 @@
 import { minOf, sumBy, unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { faultDirectionKey, type SendRule } from '../../../model/desired-state/direction-state.ts';
 import type { LinkDirectionState } from '../../../model/desired-state/steering.ts';
 import { FrameSender, MAX_CATCH_UP_NS, paddedFrame, type SendCounts } from './frame-sender.ts';
@@ -137,7 +136,7 @@ export class FrameInjector {
   }
 
   #getTally(wireDirection: WireDirection, { fault, mostAmplified }: SendRule): SendTally {
-    return getOrCreate(this.#tallies, faultDirectionKey(wireDirection, fault), () => ({
+    return this.#tallies.getOrInsertComputed(faultDirectionKey(wireDirection, fault), () => ({
       wireDirection,
       fault,
       isStorm: mostAmplified !== null,

@@ -1,5 +1,4 @@
 import { minOf } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
 import { directionKey, type DirectionState } from '../../../model/desired-state/direction-state.ts';
 import {
@@ -93,7 +92,7 @@ export class MoveAnnouncer {
       const isSent = this.#sendRound(series);
       const { from, fault } = series;
       if (fault === null) continue;
-      const tally = getOrCreate(this.#tallies, `${directionKey(from)} ${fault}`, () => ({
+      const tally = this.#tallies.getOrInsertComputed(`${directionKey(from)} ${fault}`, () => ({
         ...from,
         fault,
         seen: 0,
@@ -115,7 +114,7 @@ export class MoveAnnouncer {
     const end = getEgressEnd(this.#context.wires.get(to.link), to.direction);
     const { deviceIfindex, isBuilt, isAdminUp } = end;
     if (frames.length === 0 || !isBuilt || !isAdminUp) return false;
-    const fd = getOrCreate(this.#sockets, getDeviceKey(end), () => openPacketSender(deviceIfindex));
+    const fd = this.#sockets.getOrInsertComputed(getDeviceKey(end), () => openPacketSender(deviceIfindex));
     const sender = (this.#sender ??= new DatagramSender({ batchSize: 1, dataBytes: MAX_FRAME_BYTES }));
     const accepted = frames.filter(({ hex, bytes }) => {
       sender.setDatagram(0, paddedFrame(hex, bytes));

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { openPacketSender } from '../../../base/linux/packet/packet-sender.ts';
 import { libc } from '../../../base/linux/syscall/libc.ts';
 import { inNetns } from '../../../base/linux/syscall/namespaces.ts';
@@ -17,7 +16,7 @@ export class WireSockets {
     const end = getQdiscEnd(wire, direction);
     if (isDirectWire(wire) && !end.isBuilt) return NO_SOCKET;
     // On a direct wire, the frames leave from the sending node. Their mark lets them bypass the rules there.
-    return getOrCreate(this.#byDevice, getDeviceKey(end), () =>
+    return this.#byDevice.getOrInsertComputed(getDeviceKey(end), () =>
       isDirectWire(wire)
         ? inNetns(end.spec.netnsFd, () => openPacketSender(end.deviceIfindex, Number(DUPLICATED_MARK)))
         : openPacketSender(end.deviceIfindex),

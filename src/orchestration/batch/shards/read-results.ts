@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { formatList } from '../../../base/text/format.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Report } from '../../../results/report/report.ts';
 import type { RunIdentity } from '../../runner/read/planned-runs.ts';
@@ -107,7 +106,7 @@ function createInputCheck(): (report: Report, run: RunIdentity, shard: FoundShar
     ];
     for (const { key, noun, value } of inputs) {
       if (value === undefined) continue;
-      const first = getOrCreate(firstSeen, JSON.stringify(key), () => ({ value, shard }));
+      const first = firstSeen.getOrInsertComputed(JSON.stringify(key), () => ({ value, shard }));
       if (first.value === value || first.shard === shard) continue;
       throw new ChaosError('usage', `${first.shard.path} and ${shard.path} were run with different ${noun}`, {
         hint: 'run all shards again from the same checkout',

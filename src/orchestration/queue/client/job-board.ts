@@ -1,6 +1,5 @@
 import { Queue } from 'bullmq';
 import type { Redis } from 'ioredis';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { connectToQueue, execute } from '../connection.ts';
 import { batchKeys, DATA_LIFETIME_MS, KEY_PREFIX, queueName, type QueueJob } from '../protocol.ts';
 import type { QueueServer } from '../queue-url.ts';
@@ -78,7 +77,7 @@ export class JobBoard {
     for (const [digest, pack] of [...packs].filter((_, index) => replies[index] !== 1)) {
       this.#uploadedDigests.add(digest);
       // An upload can take longer than the record of the batch lives.
-      await getOrCreate(this.#uploads, digest, () =>
+      await this.#uploads.getOrInsertComputed(digest, () =>
         upload(this.#redis, this.#keys.file(digest), pack, () => this.#renewRecord()).finally(() =>
           this.#uploads.delete(digest),
         ),

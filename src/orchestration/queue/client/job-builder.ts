@@ -1,5 +1,4 @@
 import { resolveFiles, type BatchRequest } from '../../batch/request.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { ClientContextReader } from '../../remote/client/client-context.ts';
 import { rejectVendorLab } from '../../runner/driver.ts';
@@ -48,7 +47,7 @@ export class JobBuilder {
       const known = sources.get(file.digest) ?? this.#latestSources.get(file.digest);
       const size = known?.size ?? measureSource(file.path);
       budget.spend(...size);
-      getOrCreate(sources, file.digest, () => known ?? { size, pack: packSource(file) });
+      sources.getOrInsertComputed(file.digest, () => known ?? { size, pack: packSource(file) });
     }
     this.#latestSources = sources;
     return new Map([...sources].map(([digest, { pack }]) => [digest, pack]));

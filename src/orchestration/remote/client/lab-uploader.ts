@@ -1,6 +1,5 @@
 import { readlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { listBoundPaths, planCopies, mapBindSources } from '../../../model/topology/plan-copies.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import { walkBoundEntries, withoutSpecialFiles } from '../../runner/bound/bound-entries.ts';
@@ -49,7 +48,7 @@ export class LabUploader {
     const remainingCopies = copies.values();
     const worker = async (): Promise<void> => {
       for (const { from } of remainingCopies) {
-        uploaded.set(from, await getOrCreate(this.#sources, from, () => this.#uploadSource(from, signal)));
+        uploaded.set(from, await this.#sources.getOrInsertComputed(from, () => this.#uploadSource(from, signal)));
       }
     };
     await Promise.all(Array.from({ length: MAX_CONCURRENT_UPLOADS }, worker));

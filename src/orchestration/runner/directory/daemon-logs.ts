@@ -1,6 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { readTextFile } from '../../../base/linux/fs/text-file.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
@@ -31,7 +30,7 @@ export function readDaemonLines(
   if (chunks.length === 0) return [];
   const descriptorsByLog = new Map<string, number | undefined>();
   const readChunk = ({ log, fromByte, toByte }: DaemonLogChunk): string => {
-    const file = getOrCreate(descriptorsByLog, log, () => openIfExists(join(directory, 'logs', log)));
+    const file = descriptorsByLog.getOrInsertComputed(log, () => openIfExists(join(directory, 'logs', log)));
     if (file === undefined) return '';
     const bytes = Buffer.alloc(toByte - fromByte);
     return bytes.toString('latin1', 0, readSync(file, bytes, 0, bytes.length, fromByte));

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { RunEntry } from '../../../results/history/run-entry.ts';
 
 /** Each function returns the first value that it got with the same content. */
@@ -11,8 +10,8 @@ export function createSharer(): Sharer {
   const texts = new Map<string, string>();
   const objects = new Map<string, object>();
   return {
-    shareText: (text) => getOrCreate(texts, text, () => text),
-    shareObject: <T extends object>(value: T) => getOrCreate(objects, JSON.stringify(value), () => value) as T,
+    shareText: (text) => texts.getOrInsertComputed(text, () => text),
+    shareObject: <T extends object>(value: T) => objects.getOrInsertComputed(JSON.stringify(value), () => value) as T,
   };
 }
 

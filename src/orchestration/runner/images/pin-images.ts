@@ -1,4 +1,4 @@
-import { getOrCreate, getOwn } from '../../../base/collections/maps.ts';
+import { getOwn } from '../../../base/collections/maps.ts';
 import { findPinnedImage, getImagePin } from '../../../lab/image/transfer/image-pin.ts';
 import { findPulledImageIn } from '../../../lab/image/known-images.ts';
 import { packageLockPathFor, readLabLock, type LabLock } from '../../../lab/image/locks/lab-lock.ts';
@@ -71,7 +71,7 @@ export function getBuildName(build: ImageBuild): string {
 export function digestBuild(build: ImageBuild, topology: Topology): string {
   return shortDigest(
     [...listBaseBuilds(build, topology).values(), build].map((each) =>
-      getOrCreate(buildInputsCache, JSON.stringify(each), () =>
+      buildInputsCache.getOrInsertComputed(JSON.stringify(each), () =>
         hashBuildInputs(each, packageLockPathFor(topology.file)),
       ),
     ),

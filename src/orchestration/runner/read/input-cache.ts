@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { readTextFileIfExists } from '../../../base/linux/fs/text-file.ts';
 import { readUserFile, type LoadedLab } from './read-lab.ts';
 
@@ -12,11 +11,11 @@ export class InputCache {
   #latestLab: { readonly key: string; readonly lab: LoadedLab } | undefined;
 
   readonly readText: typeof readUserFile = (path, description) =>
-    getOrCreate(this.#texts, path, () => readUserFile(path, description));
+    this.#texts.getOrInsertComputed(path, () => readUserFile(path, description));
 
   /** Reads a file that a lab file refers to, such as an environment file. */
   readonly readTextIfExists = (path: string): string | undefined =>
-    getOrCreate(this.#optionalTexts, path, () => readTextFileIfExists(path));
+    this.#optionalTexts.getOrInsertComputed(path, () => readTextFileIfExists(path));
 
   /** Keeps only the latest lab, because the runs of a sweep that share a lab follow each other. */
   async readLab(variables: unknown, read: () => Promise<LoadedLab>): Promise<LoadedLab> {

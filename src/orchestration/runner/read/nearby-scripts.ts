@@ -1,7 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { joinFirst, unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { formatShellCommand } from '../../../base/text/shlex.ts';
 import { SETUP_HINT_KEY, type IgnoredSetting, type Topology } from '../../../model/topology/topology.ts';
 import { listDirectory } from '../../../base/linux/fs/list-directory.ts';
@@ -115,7 +114,7 @@ function findSetupScripts(topology: Topology): readonly SetupScript[] {
   const directory = dirname(topology.file);
   const codes = new Map<string, string>();
   const readCode = (path: string): string =>
-    getOrCreate(codes, path, () =>
+    codes.getOrInsertComputed(path, () =>
       readShellScript(join(directory, path)).replaceAll(/^[ \t]*(?:#|echo [^|\n]*$).*/gmu, ''),
     );
   const similarLabs = new Map<string, boolean>();
@@ -124,7 +123,7 @@ function findSetupScripts(topology: Topology): readonly SetupScript[] {
     const home = join(directory, path.split('/')[0]!);
     return (
       !readCode(path).includes(relative(home, topology.file)) &&
-      getOrCreate(similarLabs, home, () => hasSimilarLab(home, topology))
+      similarLabs.getOrInsertComputed(home, () => hasSimilarLab(home, topology))
     );
   };
   const scripts = listScripts(directory).flatMap((path) => {

@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { exists } from '../../../base/linux/fs/read-or-default.ts';
 import { readTextFile, readTextFileIfExists } from '../../../base/linux/fs/text-file.ts';
@@ -183,7 +182,7 @@ function parseLab(
       const builtIn = resolveBuiltInImage(node, builtInImageVersion);
       if (builtIn === undefined) return undefined;
       const { release } = builtIn;
-      return getOrCreate(packageNamesByRelease, release, () => readPackageNames(release, process.env));
+      return packageNamesByRelease.getOrInsertComputed(release, () => readPackageNames(release, process.env));
     },
   });
   const configured = withSetupScripts(

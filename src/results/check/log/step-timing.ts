@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { PlannedStep } from '../../../experiment/plan/plan.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import type { StepBoundaryEvent } from '../../../model/events/step-events.ts';
@@ -62,7 +61,7 @@ interface StepActiveTime {
 export function findWrongDurations(events: readonly RunEvent[]): readonly StepProblem[] {
   const steps = new Map<string, StepActiveTime>();
   for (const event of selectEvents(events, 'edge')) {
-    const step = getOrCreate(steps, event.step, () => ({ activation: null, plannedNs: 0, actualNs: 0 }));
+    const step = steps.getOrInsertComputed(event.step, () => ({ activation: null, plannedNs: 0, actualNs: 0 }));
     if (event.edge === 'on') step.activation ??= event;
     if (event.edge !== 'off' || step.activation === null) continue;
     step.plannedNs += event.scheduled - step.activation.scheduled;

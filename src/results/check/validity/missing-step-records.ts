@@ -1,5 +1,4 @@
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { PlannedStep } from '../../../experiment/plan/plan.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
@@ -64,7 +63,7 @@ function listMissingRecords(step: PlannedStep, records: StepRecords): readonly s
 function groupRecordsByStep(events: readonly RunEvent[]): ReadonlyMap<string, StepRecords> {
   const steps = new Map<string, StepRecords>();
   for (const event of selectEvents(events, 'edge', 'dose', 'node-fault', 'target', 'act')) {
-    const records = getOrCreate(steps, event.step, emptyRecords);
+    const records = steps.getOrInsertComputed(event.step, emptyRecords);
     if (event.type === 'edge') records.boundaries.add(event.edge);
     else if (event.type === 'dose') records.verifications.add(event.fault);
     else if (event.type === 'node-fault') records.nodeFaults.add(event.fault);

@@ -1,6 +1,5 @@
 /** Describes the parameters, faults and measures of the runs in a table. */
 import { joinFirst, maxOf, minOf, unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { getBaseName } from '../../../experiment/plan/checks/plan-comparison.ts';
 import { findSweptParameters, parseAssignments } from '../curves/parameters.ts';
 import { FILES, section, table, type Block } from '../document/document.ts';
@@ -52,14 +51,14 @@ export class OutlineBuilder {
   add(report: Report): void {
     const { run, descriptions = [], faults, measures, signals } = report;
     this.#first ??= run;
-    for (const { of, name, text } of descriptions) getOrCreate(this.#abouts, `${of} ${name}`, () => text);
-    const assignments = getOrCreate(this.#variants, run.variant.join('\0'), () => parseAssignments(run.variant));
+    for (const { of, name, text } of descriptions) this.#abouts.getOrInsertComputed(`${of} ${name}`, () => text);
+    const assignments = this.#variants.getOrInsertComputed(run.variant.join('\0'), () => parseAssignments(run.variant));
     // Only runs with the same seed differ in nothing but their parameters.
     if (run.seed === this.#first.seed && this.#compared.length < MAX_COMPARED_RUNS)
       this.#compared.push({ assignments, parts: listParts(report) });
     for (const fault of faults) this.#addFault(fault);
     for (const measure of measures) {
-      const seen = getOrCreate(this.#measures, getBaseName(measure.name), () => ({
+      const seen = this.#measures.getOrInsertComputed(getBaseName(measure.name), () => ({
         texts: new Set<string>(),
         windows: new Set<string>(),
       }));
@@ -69,7 +68,7 @@ export class OutlineBuilder {
   }
 
   #addFault({ id, asked, startMs, endMs }: ReportFault): void {
-    const seen = getOrCreate(this.#faults, id, () => ({
+    const seen = this.#faults.getOrInsertComputed(id, () => ({
       texts: new Set<string>(),
       starts: new Set<number>(),
       lengths: new Set<number>(),

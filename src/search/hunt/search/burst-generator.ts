@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { HuntLimits } from '../../../experiment/plan/plan-hunt.ts';
 import { BASELINE_SEED, getScheduleEndMs, getStepEndMs, type Schedule, type ScheduleStep } from '../schedule.ts';
 import type { FaultCatalog } from './catalog.ts';
@@ -91,7 +90,7 @@ export class BurstGenerator {
     const { isValid, limits } = this.#inputs;
     if (this.#validOverlaps.size > MAX_CACHED_OVERLAPS) this.#validOverlaps.clear();
     const key = faults.map((fault) => JSON.stringify(fault)).sort();
-    return getOrCreate(this.#validOverlaps, key.join(), () => {
+    return this.#validOverlaps.getOrInsertComputed(key.join(), () => {
       const steps = faults.map((fault) => ({ fault, atMs: 500, forMs: Math.min(1000, limits.longestFaultMs) }));
       return isValid({ seed: BASELINE_SEED, steps });
     });

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import type { WrittenFault } from '../../../experiment/plan/plan-hunt.ts';
 import { isMap } from '../../../base/collections/is-map.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
@@ -47,10 +46,10 @@ export class TargetClasses {
   }
 
   #getClass(name: string, likeness: Likeness): string {
-    return getOrCreate(this.#classes, `${likeness} ${name}`, () => {
+    return this.#classes.getOrInsertComputed(`${likeness} ${name}`, () => {
       const states = (this.#states.get(name) ?? []).map(({ text }) => text);
       const parts = [this.#lab.getRole(name), states, likeness === 'equal' ? this.#describeSetup(name) : []];
-      return getOrCreate(this.#classIds, JSON.stringify(parts), () => `#${this.#classIds.size}`);
+      return this.#classIds.getOrInsertComputed(JSON.stringify(parts), () => `#${this.#classIds.size}`);
     });
   }
 

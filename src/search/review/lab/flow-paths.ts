@@ -1,5 +1,4 @@
 import { unique } from '../../../base/collections/lists.ts';
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { endpointName, type TopologyEndpoint } from '../../../model/topology/topology.ts';
 import { coveringPrefixes, isInPrefix, toHostAddress, toNetworkPrefix } from '../../../base/net/ip-prefix.ts';
 import type { Side } from '../sides.ts';
@@ -75,7 +74,7 @@ export class FlowPaths {
 
   #trace(node: string, address: string): PathElements {
     const key = `${node} ${address}`;
-    return getOrCreate(this.#paths, key, () => {
+    return this.#paths.getOrInsertComputed(key, () => {
       // This entry ends a routing loop.
       this.#paths.set(key, NO_ELEMENTS);
       if (this.#survey.addresses.get(node)?.some((each) => toHostAddress(each.address) === address)) return NO_ELEMENTS;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../base/collections/maps.ts';
 import { existsOn, type LabFailure } from '../lab/failures.ts';
 import { getIndicatorKey } from '../lab/indicators.ts';
 import type { ReviewRunner } from '../review-runner.ts';
@@ -40,7 +39,7 @@ export class RouteEvidence {
 
   /** Returns true if the flows of both sides have the paths of the survey in this round too. */
   holdsIn(round: number): Promise<boolean> {
-    return getOrCreate(this.#results, round, async () => {
+    return this.#results.getOrInsertComputed(round, async () => {
       const results = listSides(this.#experiments).map(([side, experiment]) => {
         const draft = experiment.draft(undefined, this.#sampler.getOrigin(side, round), []);
         return this.#runner.run(side, { ...draft, recovery: '1s', isUrgent: true }, (run) =>
