@@ -6,7 +6,7 @@ import { globSync } from 'tinyglobby';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = globSync(['*.md', 'docs/**/*.md', 'labs/README.md', 'src/**/*.md'], { cwd: root });
-const folders = ['bench', 'docs', 'labs', 'scenarios', 'scripts', 'src', 'test'];
+const folders = ['bench', 'campaign', 'docs', 'labs', 'scenarios', 'scripts', 'src', 'test'];
 
 /** Converts headings to anchors as GitHub does. */
 function headingAnchors(text: string): readonly string[] {
