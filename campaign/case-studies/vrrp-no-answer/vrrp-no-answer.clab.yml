@@ -11,7 +11,7 @@ topology:
     r2:
       image: chaos/keepalived
       env: { ADVERT: '0.3' }
-      binds: [../../../../labs/vrrp-pair/config/r2.conf:/etc/keepalived/keepalived.conf:ro]
+      binds: [../../../labs/vrrp-pair/config/r2.conf:/etc/keepalived/keepalived.conf:ro]
       exec: [ip address add 10.0.0.2/24 dev eth1]
     sw: { image: chaos/bridge }
 

@@ -1,6 +1,6 @@
 name: evpn-single-failures
 about: One failure in an EVPN fabric with multihoming, under 16 flows in each direction.
-lab: ../../../labs/evpn-fabric/evpn-fabric.clab.yml
+lab: ../../labs/evpn-fabric/evpn-fabric.clab.yml
 
 variants:
   uplink: {}

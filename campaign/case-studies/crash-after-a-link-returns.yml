@@ -1,6 +1,6 @@
 name: crash-after-a-link-returns
 about: ospfd of FRR 10.3 crashes just after a link has come back. Does the route through that link return?
-lab: { file: ../../../labs/ospf-square/ospf-square.clab.yml, images: { chaos/frr: frr@trixie } }
+lab: { file: ../../labs/ospf-square/ospf-square.clab.yml, images: { chaos/frr: frr@trixie } }
 params:
   gap: { default: 9ms, about: 'time from the return of the link to the crash' }
 sweep: { gap: [9ms, 15ms] }
