@@ -21,7 +21,7 @@ import { geometricMean, prepareRelease, RELEASE, skipWithoutRelease } from './re
 
 interface Bug {
   readonly name: string;
-  /** The folder in known-bugs/, or in unseen-bugs/ if `isUnseen` is set. */
+  /** The folder in hunt/known-bugs/, or in hunt/unseen-bugs/ if `isUnseen` is set. */
   readonly folder: string;
   /** A hunt that has found nothing after this much CPU time is stopped. */
   readonly limitMinutes: number;
@@ -59,7 +59,7 @@ interface Rule {
   readonly control: boolean;
 }
 
-const UNSEEN_DIRECTORY = join(packageRoot, 'bench', 'unseen-bugs');
+const UNSEEN_DIRECTORY = join(packageRoot, 'bench', 'hunt', 'unseen-bugs');
 
 function listUnseenBugs(half: string): readonly Bug[] {
   return readdirSync(join(UNSEEN_DIRECTORY, half)).map((name) => {
@@ -118,7 +118,7 @@ function listHunters(defaultBaseline: string): readonly Hunter[] {
 
 /** Removes the checks and the faults that make daemons exit, so that no finding changes the course of the search. */
 function readWithoutChecks(folder: string): string {
-  const directory = join(packageRoot, 'bench', 'known-bugs', folder);
+  const directory = join(packageRoot, 'bench', 'hunt', 'known-bugs', folder);
   const scenario = load(readFileSync(join(directory, 'search.yml'), 'utf8'), { schema: CORE_SCHEMA }) as object;
   const hunt = { 'except-kinds': ['disk-full', 'memory-pressure'] };
   return dump({ ...scenario, lab: join(directory, 'lab.clab.yml'), settled: true, expect: [], hunt });
@@ -128,7 +128,7 @@ function readWithoutChecks(folder: string): string {
 async function runHunt({ bug, hunter, seed, limitSeconds, goal }: HuntRequest): Promise<HuntResult> {
   const home = mkdtempSync(join(tmpdir(), 'bench-'));
   const out = join(home, 'hunt');
-  const parent = bug.isUnseen ? UNSEEN_DIRECTORY : join(packageRoot, 'bench', 'known-bugs');
+  const parent = bug.isUnseen ? UNSEEN_DIRECTORY : join(packageRoot, 'bench', 'hunt', 'known-bugs');
   const cwd = goal === 'speed' ? home : join(parent, bug.folder);
   if (goal === 'speed') writeFileSync(join(home, 'search.yml'), readWithoutChecks(bug.folder));
   const cgroup = new TestCgroup();

@@ -11,7 +11,7 @@ import { useTempDirectory } from '../../scratch.ts';
 import { MAIN, useQueueTestbed, waitFor, writeScenario } from '../queue/queue-testbed.ts';
 import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from './short-hunt.ts';
 
-const REDIS_BUG = fileURLToPath(new URL('../../../bench/known-bugs/01-redis-empty-master/', import.meta.url));
+const REDIS_BUG = fileURLToPath(new URL('../../../bench/hunt/known-bugs/01-redis-empty-master/', import.meta.url));
 
 describe('chaos hunt', function () {
   this.timeout(1_200_000);

@@ -5,7 +5,7 @@ import { CORE_SCHEMA, load } from 'js-yaml';
 import { packageRoot } from '../../../../src/experiment/kernel/package-paths.ts';
 import { planBundledScenario } from '../../experiment/plan/plan-bundled-scenario.ts';
 
-const KNOWN_BUGS = join('bench', 'known-bugs');
+const KNOWN_BUGS = join('bench', 'hunt', 'known-bugs');
 
 describe('the known bugs of the hunt benchmark', () => {
   for (const folder of readdirSync(join(packageRoot, KNOWN_BUGS)).filter((name) => /^\d/u.test(name))) {
