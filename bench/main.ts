@@ -6,7 +6,7 @@ import { composeBenchmark } from './compose.ts';
 import { driversBenchmark } from './drivers.ts';
 import { falseAlarmsBenchmark } from './false-alarms.ts';
 import { faultTimingBenchmark } from './fault-timing.ts';
-import { updateFindings } from './findings/update-findings.ts';
+import { updateFindings } from '../scripts/docs/case-studies/update-findings.ts';
 import { flowsBenchmark } from './flows.ts';
 import { gateBenchmark } from './gate.ts';
 import { huntBenchmarks } from './hunt.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { formatCell } from '../../../bench/findings/format-cell.ts';
-import { fillTables, listCommands, listPages, readPage, type Cell } from '../../../bench/findings/page.ts';
+import { formatCell } from '../../../scripts/docs/case-studies/format-cell.ts';
+import { fillTables, listCommands, listPages, readPage, type Cell } from '../../../scripts/docs/case-studies/page.ts';
 import { getOrCreate } from '../../../src/base/collections/maps.ts';
 import type { Report } from '../../../src/results/report/report.ts';
 import { planBundledScenario } from '../experiment/plan/plan-bundled-scenario.ts';

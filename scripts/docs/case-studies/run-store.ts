@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import type { Report } from '../../src/results/report/report.ts';
+import type { Report } from '../../../src/results/report/report.ts';
 import type { Command } from './page.ts';
 
 /** Runs commands with one built checkout, and keeps their reports in its folder reports/findings. */

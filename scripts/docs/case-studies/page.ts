@@ -19,9 +19,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { packageRoot } from '../../src/experiment/kernel/package-paths.ts';
-import { readScenario } from '../../src/input/scenario/read-scenario.ts';
-import { expandSweep, type SweepCell } from '../../src/input/scenario/sweep.ts';
+import { packageRoot } from '../../../src/experiment/kernel/package-paths.ts';
+import { readScenario } from '../../../src/input/scenario/read-scenario.ts';
+import { expandSweep, type SweepCell } from '../../../src/input/scenario/sweep.ts';
 
 export const PAGE_DIRECTORY = join(packageRoot, 'docs', 'case-studies');
 

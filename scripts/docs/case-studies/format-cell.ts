@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mean } from 'simple-statistics';
-import { computeMeanInterval } from '../../src/results/report/curves/confidence-intervals.ts';
-import { isLowerBound } from '../../src/results/report/bounded-value.ts';
-import type { Report, ReportMeasure } from '../../src/results/report/report.ts';
-import { median } from '../benchmark.ts';
+import { computeMeanInterval } from '../../../src/results/report/curves/confidence-intervals.ts';
+import { isLowerBound } from '../../../src/results/report/bounded-value.ts';
+import type { Report, ReportMeasure } from '../../../src/results/report/report.ts';
+import { median } from '../../../bench/benchmark.ts';
 import type { Cell } from './page.ts';
 
 /** Summarizes a measure over all runs of the cell. It never leaves out a run: it throws, or says that values are unknown. */
