@@ -27,6 +27,11 @@ function checkLink(page: string, link: string): string | undefined {
   return hasAnchor ? undefined : `${page}: ${link}: no such heading`;
 }
 
+function findBrokenLinks(page: string): readonly string[] {
+  const links = readFileSync(join(root, page), 'utf8').matchAll(/\]\((?!\w+:)([^)\s]+)\)/g);
+  return [...links].flatMap(([, link = '']) => checkLink(page, link) ?? []);
+}
+
 /** Returns the repository paths and globs in backticks, except files that the reader is supposed to create. */
 function findPaths(text: string): readonly string[] {
   const examplePaths = [...text.matchAll(/^```ts\n\/\/ (\S+)$/gm)].map(([, path]) => path);
@@ -38,16 +43,15 @@ function findPaths(text: string): readonly string[] {
 }
 
 describe('the documentation', () => {
+  // The paths in these pages are often those of a daemon's source, so only their links are checked.
+  it('has no broken links in the campaign and the benchmarks', () => {
+    assert.deepEqual(globSync('{bench,campaign}/**/*.md', { cwd: root }).flatMap(findBrokenLinks), []);
+  });
+
   for (const page of pages) {
     const text = readFileSync(join(root, page), 'utf8');
 
-    it(`has no broken links: ${page}`, () => {
-      const links = [...text.matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => link);
-      assert.deepEqual(
-        links.map((link) => checkLink(page, link)).filter((problem) => problem !== undefined),
-        [],
-      );
-    });
+    it(`has no broken links: ${page}`, () => assert.deepEqual(findBrokenLinks(page), []));
 
     it(`only names files that exist: ${page}`, () => {
       const missing = findPaths(text).filter(
