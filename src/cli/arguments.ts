@@ -14,7 +14,7 @@ export interface OptionSpec {
   /** A `list` option may be given several times. */
   readonly type: 'string' | 'boolean' | 'list';
   readonly about: string;
-  /** Common options have no group, and come first in the help. */
+  /** Common options have no group. They come first in `--help`, and `-h` shows only them. */
   readonly group?: keyof typeof OPTION_GROUPS;
   /** A one-letter alias: 'o' for `-o`. */
   readonly short?: string;

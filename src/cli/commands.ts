@@ -76,7 +76,7 @@ const QUEUE_COMMANDS: CommandEntry = {
   ],
 };
 
-/** The commands by task, in the order of the help text and the reference. */
+/** The commands by task, in the order of the help text and the reference. `-h` shows only the first section. */
 export const commandSections: readonly CommandSection[] = [
   {
     title: 'Get started',

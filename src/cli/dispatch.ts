@@ -24,7 +24,7 @@ export async function dispatch(argv: readonly string[], io: Io): Promise<number>
 async function findAndRun(argv: readonly string[], io: Io): Promise<number> {
   const [name, ...rest] = argv;
   if (name === undefined) {
-    io.err(formatMainHelp());
+    io.err(formatMainHelp('-h'));
     return EXIT.usage;
   }
   const entry = findEntry(name, commands, 'command', containerlabHint(name, rest) ?? getSubcommandHint(name));
@@ -69,7 +69,7 @@ function findEntry<E extends CommandEntry>(
 async function runCommand(path: string, command: Command, argv: readonly string[], io: Io): Promise<number> {
   const { ownArgs } = splitRest(command, argv);
   if (ownArgs.includes('--help') || ownArgs.includes('-h')) {
-    io.out(formatCommandHelp(path, command));
+    io.out(formatCommandHelp(path, command, ownArgs.includes('--help') ? '--help' : '-h'));
     return EXIT.pass;
   }
   try {

@@ -12,20 +12,29 @@ import { commandSections } from './commands.ts';
 /** If the left column of a row is wider than this, the right column moves to the next line. */
 const MAX_LEFT_COLUMN_WIDTH = 30;
 
-/** Formats `chaos --help` from the command table, without loading a command or yargs. */
-export function formatMainHelp(): string {
-  const width = maxOf(commandSections.flatMap(({ commands }) => commands.map(({ name }) => name.length)));
+/** `-h` shows what a new user needs, and `--help` shows everything. */
+export type HelpFlag = '-h' | '--help';
+
+/** Formats the help of `chaos` from the command table, without loading a command or yargs. */
+export function formatMainHelp(flag: HelpFlag): string {
+  const sections = flag === '-h' ? commandSections.slice(0, 1) : commandSections;
+  const more =
+    flag === '-h'
+      ? 'chaos COMMAND -h for its options, or chaos --help for all commands'
+      : 'chaos COMMAND --help for details';
+  const width = maxOf(sections.flatMap(({ commands }) => commands.map(({ name }) => name.length)));
   return [
     'chaos: test how your network behaves when a link is flaky but not down',
     '',
     'Usage: chaos COMMAND [OPTIONS]',
     '',
-    ...commandSections.flatMap(({ title, commands }) => [
+    ...sections.flatMap(({ title, commands }) => [
       `${title}:`,
       ...formatColumns(commands.map(({ name, about }) => [name.padEnd(width), about])),
       '',
     ]),
-    'Run chaos COMMAND --help for details. To get started: chaos init && chaos run two-nodes.yml',
+    'To get started: chaos init && chaos run two-nodes.yml',
+    `Run ${more}.`,
     '',
   ].join('\n');
 }
@@ -43,13 +52,14 @@ export function formatGroupHelp(group: CommandGroup): string {
 }
 
 /** Formats the help of one command. `path` is its full name, such as 'lab up'. */
-export function formatCommandHelp(path: string, command: Command): string {
+export function formatCommandHelp(path: string, command: Command, flag: HelpFlag): string {
   const lines = [command.about, '', `Usage: ${formatUsage(path, command)}`];
   if (command.positionals.length > 0) {
     lines.push('', 'Arguments:');
     lines.push(...formatColumns(command.positionals.map((p) => [p.name.toUpperCase(), describePositional(p)])));
   }
-  const options = listOptions({ ...command.options, help: { type: 'boolean', about: 'show this help' } });
+  const all = listOptions({ ...command.options, help: { type: 'boolean', about: 'show all options and examples' } });
+  const options = flag === '-h' ? all.filter(([, spec]) => spec.group === undefined) : all;
   const width = maxOf(options.map(([name, spec]) => optionUsage(name, spec).length));
   for (const [group, title] of [[undefined, 'Options'], ...Object.entries(OPTION_GROUPS)]) {
     const rows = options
@@ -57,9 +67,9 @@ export function formatCommandHelp(path: string, command: Command): string {
       .map(([name, spec]) => [optionUsage(name, spec).padEnd(width), describeOption(spec)]);
     if (rows.length > 0) lines.push('', `${title}:`, ...formatColumns(rows));
   }
-  if (command.examples.length > 0) {
-    lines.push('', 'Examples:', ...formatColumns(command.examples));
-  }
+  const hiddenFlags = all.filter((option) => !options.includes(option)).map(([name]) => `--${name}`);
+  const examples = command.examples.filter(([line]) => !line.split(' ').some((word) => hiddenFlags.includes(word)));
+  if (examples.length > 0) lines.push('', 'Examples:', ...formatColumns(examples));
   return `${lines.join('\n')}\n`;
 }
 

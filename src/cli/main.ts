@@ -23,7 +23,7 @@ async function main(argv: readonly string[]): Promise<number> {
     return 0;
   }
   if (first === '--help' || first === '-h' || (first === 'help' && argv.length === 1)) {
-    io.out(formatMainHelp());
+    io.out(formatMainHelp(first === '-h' ? first : '--help'));
     return 0;
   }
   // Fail early if the working directory no longer exists.

@@ -32,9 +32,17 @@ describe('chaos', () => {
     for (const { name } of commands) assert.match(stdout, new RegExp(`^  ${name} `, 'm'));
   });
 
-  it('--help starts with the five commands that a new user needs', () => {
-    const [, first = ''] = /^Get started:\n([^]*?)\n\n/m.exec(chaos(['--help']).stdout) ?? [];
-    assert.deepEqual(first.match(/(?<=^ {2})\w+/gm), ['init', 'run', 'open', 'validate', 'doctor']);
+  it('-h lists only the five commands that a new user needs, and names --help', () => {
+    const { stdout } = chaos(['-h']);
+    assert.deepEqual(stdout.match(/(?<=^ {2})\w+/gm), ['init', 'run', 'open', 'validate', 'doctor']);
+    assert.match(stdout, /chaos --help for all commands/);
+  });
+
+  it('run -h shows only the common options and the examples that use them', async () => {
+    const { stdout } = await runInProcess(['run', '-h']);
+    for (const flag of ['--seeds', '--clock', '--verbose', '--help']) assert.ok(stdout.includes(`\n  ${flag} `), flag);
+    assert.match(stdout, /^ {2}chaos run flaky-wan.yml --seeds /m);
+    assert.doesNotMatch(stdout, /^ {2}(?:chaos run .*)?--(?:gate|junit|on|queue|driver)\b/m);
   });
 
   it('run --help lists the common options first, and the others under headings', async () => {

@@ -45,6 +45,13 @@ export const runOptions = {
       'number of parallel runs (default: one per core, limited by the free memory; with --queue, as many as the workers take)',
     schema: wholeNumber.pipe(z.number().min(1, 'must be at least 1').max(64, 'must be at most 64')),
   },
+  clock: {
+    type: 'string',
+    value: 'CLOCK',
+    about: 'run in real time, or skip idle time in the embedded kernel',
+    choices: ['real', 'warp', 'auto'],
+    default: 'auto',
+  },
   verbose: {
     type: 'boolean',
     about:
@@ -146,13 +153,6 @@ export const runOptions = {
   ...inGroup('lab', {
     image: imageOption,
     kernel: kernelOption,
-    clock: {
-      type: 'string',
-      value: 'CLOCK',
-      about: 'run in real time, or skip idle time in the embedded kernel',
-      choices: ['real', 'warp', 'auto'],
-      default: 'auto',
-    },
     driver: driverOption,
     docker: dockerOption,
   }),

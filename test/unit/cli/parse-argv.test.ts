@@ -125,7 +125,7 @@ describe('one-letter options', () => {
 
   it('shows both spellings in the help and in completion scripts', async () => {
     const table = [{ name: 'pcap', about: '', load: () => Promise.resolve(pcap) }];
-    assert.match(formatCommandHelp('pcap', pcap), /^ {2}-o, --out FILE /mu);
+    assert.match(formatCommandHelp('pcap', pcap, '--help'), /^ {2}-o, --out FILE /mu);
     assert.match(await generateCompletionScript('bash', table), /words="-o --out /u);
     assert.match(await generateCompletionScript('fish', table), / -s o -l out -r /u);
   });
