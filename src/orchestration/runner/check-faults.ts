@@ -72,11 +72,11 @@ export function checkFaultServices(plan: Plan): void {
 
 /** chaos does not manage a program that an `exec` line or a script starts, so only its process name selects it. */
 function suggestProcessTarget(
-  { name, needsProgram }: NodeFaultKind<unknown>,
+  { name, programKeys }: NodeFaultKind<unknown>,
   node: string,
   program: string,
 ): Pick<Problem, 'hint'> {
-  if (needsProgram !== true) return {};
+  if (programKeys === undefined) return {};
   const fix =
     name === 'restart'
       ? `use kill: { node: ${node}, process: ${program}, signal: TERM } in a step with 'for'. It starts the program again when the step ends`

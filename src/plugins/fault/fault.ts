@@ -8,6 +8,7 @@ import type { Topology, TopologyNode } from '../../model/topology/topology.ts';
 import type { ParamRejection, ParamRejectionInput, ParamRejectionDetails } from '../../input/scenario/rejection.ts';
 import type { YamlPath } from '../../input/scenario/yaml/yaml.ts';
 import type { ExpectedEffect, WireDirection, DesiredEffect } from '../../model/desired-state/desired-effect.ts';
+import type { FaultTraits, HuntUsage } from './fault-traits.ts';
 
 /**
  * The lab information and helpers that a fault kind uses to resolve its parameters, such as node names and file paths,
@@ -69,6 +70,8 @@ interface FaultKindBase<P> {
   readonly name: string;
   /** The description of the fault kind, shown in the documentation. */
   readonly about: string;
+  readonly traits: FaultTraits;
+  readonly hunt: HuntUsage;
   /** Parses the YAML parameters, without the target keys (link, end, toward, direction). */
   readonly schema: z.ZodType<P>;
   /**
@@ -82,6 +85,8 @@ interface FaultKindBase<P> {
   readonly verificationMethod: string;
   /** Returns one line for the timeline, such as 'delay 20ms ±5ms, loss 30% in bursts of 200ms'. */
   describe(params: P): string;
+  /** True if that line is not clear without the name of the kind, such as the command of `exec`. */
+  readonly describesOnlySettings?: true;
   /**
    * Validates the parameter combinations that the schema does not check. Returns a validation error, or undefined if
    * the parameters are valid. A plain string is an error message about the parameters as a whole.
@@ -201,8 +206,8 @@ export interface NodeFaultKind<P> extends FaultKindBase<P> {
   load(): Promise<InjectNodeFault>;
   /** The target type: interfaces (`end:`, `link:`) or nodes (`node:`). */
   readonly targetType: 'ends' | 'nodes';
-  /** True if the fault acts on one program. The planner fills in `service` if the target nodes run only one. */
-  readonly needsProgram?: true;
+  /** Set if the fault acts on one program, which these keys select. The planner fills in a node's only service. */
+  readonly programKeys?: readonly ('service' | 'process')[];
   /**
    * Returns the names of the daemons that every target node must run. A nested list holds alternatives:
    * `[['bgpd', 'cmd']]` requires either bgpd, or a command of the node's own, which may start bgpd.

@@ -5,8 +5,7 @@ import { NS_PER_MS } from '../../input/scenario/units.ts';
 import type { CheckFailure, RunSummary } from './run-summary.ts';
 import type { Schedule } from './schedule.ts';
 import { hashLogLine } from './trace-run.ts';
-
-const RESOURCE_KINDS: readonly string[] = ['memory-pressure', 'disk-full'];
+import { faultKinds } from '../../plugins/fault/registry.ts';
 
 /** Describes the first crash of a run, so that other crashes with the same cause can be recognized. */
 export function identifyCrash(
@@ -24,7 +23,7 @@ export function identifyCrash(
     const isActive = times != null && times.atMs <= Math.ceil(atMs) && atMs <= times.atMs + times.forMs;
     // A signal may have selected the node.
     const mayHitNode = typeof settings['node'] !== 'string' || settings['node'] === exit.node;
-    return RESOURCE_KINDS.includes(kind) && isActive && mayHitNode;
+    return faultKinds[kind]!.traits.impact === 'exhaustion' && isActive && mayHitNode;
   });
   if (denial !== undefined) return { signature: denial.fault.kind, isOutOfResources: true };
   const { program, code, signal, output } = exit;

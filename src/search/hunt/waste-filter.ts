@@ -6,12 +6,7 @@ import { getSimilarityKey, withoutStrength } from './findings/fault-patterns.ts'
 import type { HuntedLab } from './hunted-lab.ts';
 import { findUndecidedCheck, type RunSummary } from './run-summary.ts';
 import { getStepEndMs, type Schedule, type ScheduleStep } from './schedule.ts';
-
-/** The verification of these kinds needs a reaction of the lab, such as a matching frame or a read of the clock. */
-const REACTIVE_KINDS: ReadonlySet<string> = new Set([
-  ...['bgp-reset', 'clock-skew', 'disk-slow', 'dns', 'drop', 'duplicate-ip', 'loop', 'mac-flapping', 'move'],
-  ...['refuse', 'rogue-vrrp', 'storm', 'superior-bpdu', 'topology-change'],
-]);
+import { faultKinds } from '../../plugins/fault/registry.ts';
 
 /** The first estimate of how long a lab is disturbed after a fault. */
 const SETTLING_MS = 10_000;
@@ -162,7 +157,7 @@ function isCleanShutdown({ fault }: ScheduleStep): boolean {
 }
 
 function isReactive(fault: WrittenFault): boolean {
-  return REACTIVE_KINDS.has(fault.kind) || hasFilter(fault);
+  return faultKinds[fault.kind]!.traits.needsReaction || hasFilter(fault);
 }
 
 function hasFilter({ kind, settings }: WrittenFault): boolean {

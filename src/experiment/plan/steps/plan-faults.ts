@@ -91,7 +91,7 @@ function planFault(
     selectsOwnTarget !== true && targetKeys.includes(key);
   const faultParams = Object.fromEntries(Object.entries(selection.written).filter((entry) => !isTarget(entry)));
   const targets = Object.fromEntries(Object.entries(selection.written).filter(isTarget));
-  const needsProgram = 'needsProgram' in kind && !('service' in value) && !('process' in value);
+  const needsProgram = 'programKeys' in kind && !('service' in value) && !('process' in value);
   // The target must be valid before its programs can be listed.
   if (needsProgram && resolveTarget(context, path, kind, faultParams, targets) === undefined) return undefined;
   const program = needsProgram ? findDefaultProgram(context, path, kind, value, selection) : {};

@@ -4,6 +4,8 @@ import type { NodeFaultKind } from '../fault.ts';
 export const adminDown: NodeFaultKind<Record<string, never>> = {
   name: 'admin-down',
   scope: 'node',
+  traits: { impact: 'removal', isSilent: false, needsReaction: false },
+  hunt: { targets: 'single', lengths: { instant: 3, short: 3.5, long: 2 }, minMs: 1 },
   vendorSupport: 'containers',
   targetType: 'ends',
   disconnects: 'end',

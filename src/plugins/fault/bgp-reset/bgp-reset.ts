@@ -20,6 +20,8 @@ export type BgpResetParams = Readonly<z.output<typeof schema>> & {
 export const bgpReset: NodeFaultKind<BgpResetParams> = {
   name: 'bgp-reset',
   scope: 'node',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { short: 4.5 }, minMs: 1000, maxMs: 1000 },
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:

@@ -5,6 +5,8 @@ import type { WireFaultKind } from '../fault.ts';
 export const blackHole: WireFaultKind<Record<string, never>> = {
   name: 'black-hole',
   scope: 'wire',
+  traits: { impact: 'removal', isSilent: true, needsReaction: false },
+  hunt: { targets: 'single', lengths: { short: 1.2, long: 4.5, refresh: 1.5, expiry: 1 }, minMs: 1 },
   vendorSupport: 'all',
   about: 'Silently drops every packet on a link. Both ends keep carrier, so the nodes get no link-down event.',
   schema: z.strictObject({}),

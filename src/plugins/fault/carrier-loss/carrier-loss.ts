@@ -5,6 +5,8 @@ import type { WireFaultKind } from '../fault.ts';
 export const carrierLoss: WireFaultKind<Record<string, never>> = {
   name: 'carrier-loss',
   scope: 'wire',
+  traits: { impact: 'removal', isSilent: false, needsReaction: false },
+  hunt: { targets: 'single', lengths: { instant: 4, short: 4.5, long: 3 }, minMs: 1 },
   vendorSupport: 'all',
   about:
     'Removes carrier from a link, like a pulled cable. No traffic passes the affected ends. Use `end` to remove carrier on one side only.',

@@ -25,6 +25,8 @@ export const SKEW_CACHE_MS = 1000;
 export const clockSkew: NodeFaultKind<ClockSkewParams> = {
   name: 'clock-skew',
   scope: 'node',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'none',
   targetType: 'nodes',
   about:

@@ -48,6 +48,8 @@ function validateParams({ file, text, reload, vtysh, undo }: ConfigParams): Para
 export const config: NodeFaultKind<ConfigParams> = {
   name: 'config',
   scope: 'node',
+  traits: { impact: 'edit', isSilent: false, needsReaction: false },
+  hunt: { targets: 'timeline', lengths: { short: 5, long: 4 }, minMs: 5000 },
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:
@@ -59,6 +61,7 @@ export const config: NodeFaultKind<ConfigParams> = {
   undo: [interface eth1, no ip ospf cost]`,
   verificationMethod:
     'with `vtysh`, the running configuration must change, and a restarted daemon must still have the change. With `file`, the text must be new, and a process in the node must read it; otherwise the run is inconclusive. A daemon that rejects the file is a result of the test, so check that the change has the effect you expect',
+  describesOnlySettings: true,
   describe: ({ file, vtysh = [] }) => (file === undefined ? vtysh.join(' / ') : `replace ${file}`),
   validate: validateParams,
   validateNode: ({ file = '' }, { name, mounts }) => {

@@ -17,6 +17,8 @@ export type CpuPressureParams = Readonly<z.output<typeof schema>>;
 export const cpuPressure: NodeFaultKind<CpuPressureParams> = {
   name: 'cpu-pressure',
   scope: 'node',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: false },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 3000, maxMs: 60_000 },
   vendorSupport: 'containers',
   targetType: 'nodes',
   about:

@@ -13,6 +13,8 @@ export type DiskFullParams = Readonly<z.output<typeof schema>>;
 export const diskFull: NodeFaultKind<DiskFullParams> = {
   name: 'disk-full',
   scope: 'node',
+  traits: { impact: 'exhaustion', isSilent: false, needsReaction: false },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'none',
   targetType: 'nodes',
   about:

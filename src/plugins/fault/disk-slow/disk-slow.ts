@@ -1,12 +1,7 @@
 import { z } from 'zod';
 import { duration, formatDuration } from '../../../input/scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  getTargetServices,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, processFault } from '../node/process-target.ts';
 
 const schema = z.strictObject({
   ...processTargetKeys,
@@ -18,11 +13,10 @@ const schema = z.strictObject({
 export type DiskSlowParams = Readonly<z.output<typeof schema>>;
 
 export const diskSlow: NodeFaultKind<DiskSlowParams> = {
+  ...processFault,
   name: 'disk-slow',
-  scope: 'node',
-  vendorSupport: 'containers',
-  targetType: 'nodes',
-  needsProgram: true,
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   about:
     'Simulates a slow disk by delaying the sync calls of a daemon. Ordinary reads and writes use the page cache and are not delayed. chaos uses strace, so the daemon can see that it is traced.',
   schema,
@@ -30,8 +24,6 @@ export const diskSlow: NodeFaultKind<DiskSlowParams> = {
   verificationMethod:
     'chaos counts the delayed calls. If there were none, or if the daemon was restarted, the run is inconclusive',
   describe: (params) => `${formatProcessTarget(params)}: sync calls take ${formatDuration(params.delay)} longer`,
-  validate: validateProcessTarget,
-  getRequiredServices: getTargetServices,
   getRequiredFiles: () => [{ path: '/usr/bin/strace', package: 'strace', trialArguments: ['-o', '/dev/null', 'true'] }],
   load: async () => (await import('./disk-slow-runtime.ts')).injectDiskSlow,
 };

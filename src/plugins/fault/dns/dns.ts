@@ -50,6 +50,8 @@ function validateParams({ answer, address, delay, ttl }: DnsFaultParams): ParamR
 export const dns: NodeFaultKind<DnsFaultParams> = {
   name: 'dns',
   scope: 'node',
+  traits: { impact: 'edit', isSilent: false, needsReaction: true },
+  hunt: { targets: 'timeline', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'none',
   targetType: 'nodes',
   about:

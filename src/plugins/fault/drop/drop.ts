@@ -33,6 +33,8 @@ function validateParams({ match, ratio: dropRatio }: DropParams): ParamRejection
 export const drop: WireFaultKind<DropParams> = {
   name: 'drop',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 2.5 }, minMs: 5000 },
   vendorSupport: 'all',
   hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about:

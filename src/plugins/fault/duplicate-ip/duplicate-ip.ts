@@ -25,6 +25,8 @@ export type DuplicateIpParams = Readonly<z.output<typeof schema>>;
 export const duplicateIp: WireFaultKind<DuplicateIpParams> = {
   name: 'duplicate-ip',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'all',
   about:
     'Simulates a rogue host that claims an IP address, so that traffic for the address goes to the wrong MAC address. For IPv4, each announcement is a gratuitous ARP request and reply. For IPv6, it is a neighbor advertisement.',

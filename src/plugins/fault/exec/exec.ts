@@ -13,6 +13,8 @@ export type ExecParams = Readonly<z.output<typeof schema>>;
 export const exec: NodeFaultKind<ExecParams> = {
   name: 'exec',
   scope: 'node',
+  traits: { impact: 'edit', isSilent: false, needsReaction: false },
+  hunt: { targets: 'timeline', lengths: { short: 5, long: 4 }, minMs: 200 },
   vendorSupport: 'all',
   targetType: 'nodes',
   about:
@@ -23,6 +25,7 @@ export const exec: NodeFaultKind<ExecParams> = {
   argv: [ip, link, set, eth1, mtu, '600']
   undo: [ip, link, set, eth1, mtu, '1500']`,
   verificationMethod: 'chaos checks the exit code. It does not verify what the command changed',
+  describesOnlySettings: true,
   describe: ({ argv }) => argv.join(' '),
   isOneOff: ({ undo }) => undo.length === 0,
   load: async () => (await import('./exec-runtime.ts')).injectExec,

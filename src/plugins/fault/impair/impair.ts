@@ -25,6 +25,8 @@ import { describeTrace, maxTraceDurationNs } from './trace.ts';
 export const impair: WireFaultKind<ImpairParams> = {
   name: 'impair',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: true, needsReaction: false },
+  hunt: { targets: 'single', lengths: { short: 0.8, long: 2.5 }, minMs: 1000 },
   vendorSupport: 'all',
   hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about: 'Degrades a link with delay, jitter, loss, duplication, corruption, reordering or a bandwidth limit.',

@@ -1,11 +1,6 @@
 import { z } from 'zod';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  getTargetServices,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, processFault } from '../node/process-target.ts';
 
 /** The signals that a process may plausibly receive from outside. See signal(7). */
 const SIGNALS = ['KILL', 'TERM', 'INT', 'QUIT', 'ABRT', 'SEGV', 'BUS', 'HUP', 'USR1', 'USR2', 'PIPE', 'ALRM'] as const;
@@ -29,11 +24,10 @@ const schema = z.strictObject({
 export type KillParams = Readonly<z.output<typeof schema>>;
 
 export const kill: NodeFaultKind<KillParams> = {
+  ...processFault,
   name: 'kill',
-  scope: 'node',
-  vendorSupport: 'containers',
-  targetType: 'nodes',
-  needsProgram: true,
+  traits: { impact: 'removal', isSilent: false, needsReaction: false },
+  hunt: { targets: 'groups', lengths: { short: 6, long: 4, refresh: 1.5, expiry: 1 }, minMs: 1, isCostly: true },
   about:
     'Sends a signal (SIGKILL by default) to a daemon or another process. If the process exits, it stays down until the fault ends, unless a supervisor in the node restarts it. If it is still shutting down then, chaos waits up to 90 s before the restart, and then sends SIGKILL.',
   schema,
@@ -42,8 +36,6 @@ export const kill: NodeFaultKind<KillParams> = {
     'the process must exit or have a handler for the signal. If all selected processes ignore the signal, or one never exits after a signal such as `TERM`, the run is inconclusive',
   describe: (params) =>
     `SIG${params.signal} to ${formatProcessTarget(params)}${params.restart ? '' : ', not restarted by chaos'}`,
-  validate: validateProcessTarget,
   isOneOff: ({ restart }) => !restart,
-  getRequiredServices: getTargetServices,
   load: async () => (await import('./kill-runtime.ts')).injectKill,
 };

@@ -56,6 +56,8 @@ const schema: z.ZodType<LoopParams> = z
 export const loop: WireFaultKind<LoopParams> = {
   name: 'loop',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'timeline', lengths: { long: 1.5 }, minMs: 5000, maxMs: 30_000, isCostly: true },
   vendorSupport: 'all',
   about:
     'Creates a layer 2 loop. `join` connects two switch ports, and spanning tree may block the resulting loop. `deaf` drops the BPDUs toward a port, which defeats spanning tree.',

@@ -27,12 +27,15 @@ export type MacFlappingParams = Readonly<z.output<typeof schema>>;
 export const macFlapping: WireFaultKind<MacFlappingParams> = {
   name: 'mac-flapping',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 3000, maxMs: 60_000 },
   vendorSupport: 'all',
   about:
     "Sends frames with another host's source MAC address. The switches learn the address on the wrong port and misdirect that host's traffic until it sends a frame itself.",
   schema,
   example: "mac-flapping: { link: dci, toward: sw-b, of: 'client-a:eth1' }",
   verificationMethod: 'the switch at the end of the link must learn the address on that port',
+  describesOnlySettings: true,
   describe: ({ of, everyNs }) => `frames from ${of}, ${formatSendInterval(everyNs)}`,
   targetParams: { of: 'name' },
   resolve(params, { topology }) {

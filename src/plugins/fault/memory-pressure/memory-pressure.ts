@@ -1,12 +1,7 @@
 import { z } from 'zod';
 import { size, formatSize } from '../../../input/scenario/units.ts';
 import type { NodeFaultKind } from '../fault.ts';
-import {
-  processTargetKeys,
-  formatProcessTarget,
-  getTargetServices,
-  validateProcessTarget,
-} from '../node/process-target.ts';
+import { processTargetKeys, formatProcessTarget, processFault } from '../node/process-target.ts';
 
 const schema = z.strictObject({
   ...processTargetKeys,
@@ -18,11 +13,10 @@ const schema = z.strictObject({
 export type MemoryPressureParams = Readonly<z.output<typeof schema>>;
 
 export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
+  ...processFault,
   name: 'memory-pressure',
-  scope: 'node',
-  vendorSupport: 'containers',
-  targetType: 'nodes',
-  needsProgram: true,
+  traits: { impact: 'exhaustion', isSilent: false, needsReaction: false },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   about:
     'Limits a daemon to the address space that it already uses. Further allocations fail with ENOMEM. chaos sets RLIMIT_AS for that daemon only, so the fault uses no memory on the host. It cannot limit a heap that was reserved in advance, as in Java or Go.',
   schema,
@@ -30,8 +24,6 @@ export const memoryPressure: NodeFaultKind<MemoryPressureParams> = {
   verificationMethod:
     'chaos samples the real memory of each process twice per second. If it grew by more than `headroom` plus 2 MiB, or if the daemon raised its limit or was restarted, the run is inconclusive',
   describe: (params) => `${formatProcessTarget(params)}: allocations fail after ${formatSize(params.headroom)} more`,
-  validate: validateProcessTarget,
-  getRequiredServices: getTargetServices,
   getRequiredFiles: () => [{ path: '/usr/bin/prlimit', package: 'util-linux' }],
   load: async () => (await import('./memory-pressure-runtime.ts')).injectMemoryPressure,
 };

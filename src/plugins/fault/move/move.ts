@@ -29,6 +29,8 @@ const schema = z
 export const move: WireFaultKind<MoveParams> = {
   name: 'move',
   scope: 'wire',
+  traits: { impact: 'edit', isSilent: false, needsReaction: true },
+  hunt: { targets: 'timeline', lengths: { long: 4 }, minMs: 5000 },
   vendorSupport: 'all',
   about:
     'Moves a node to another switch, like the live migration of a virtual machine. The node keeps its carrier, addresses and TCP connections, and the old switch port stays up. The new switch needs a spare port, which is a link to a switch that has no other link.',

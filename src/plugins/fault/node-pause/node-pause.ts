@@ -4,6 +4,8 @@ import type { NodeFaultKind } from '../fault.ts';
 export const nodePause: NodeFaultKind<Record<string, never>> = {
   name: 'node-pause',
   scope: 'node',
+  traits: { impact: 'disturbance', isSilent: true, needsReaction: false },
+  hunt: { targets: 'groups', lengths: { short: 0.8, long: 2.5 }, minMs: 1 },
   vendorSupport: 'all',
   targetType: 'nodes',
   about:

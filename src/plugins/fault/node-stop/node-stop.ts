@@ -22,6 +22,8 @@ export type NodeStopParams = Readonly<z.output<typeof schema>>;
 export const nodeStop: NodeFaultKind<NodeStopParams> = {
   name: 'node-stop',
   scope: 'node',
+  traits: { impact: 'removal', isSilent: false, needsReaction: false },
+  hunt: { targets: 'groups', lengths: { short: 4, long: 4, refresh: 8, expiry: 2 }, minMs: 1, isCostly: true },
   vendorSupport: 'all',
   targetType: 'nodes',
   disconnects: 'node',

@@ -16,8 +16,18 @@ export const processTargetKeys = {
     .describe('alternative to `service`: all processes in the node with this name (`comm` in proc(5))'),
 };
 
+/** The members that all faults with `processTargetKeys` share. */
+export const processFault = {
+  scope: 'node',
+  vendorSupport: 'containers',
+  targetType: 'nodes',
+  programKeys: ['service', 'process'],
+  validate: validateProcessTarget,
+  getRequiredServices: getTargetServices,
+} as const;
+
 /** Requires exactly one of `service` and `process`. */
-export function validateProcessTarget({ service, process }: ProcessTarget): ParamRejection | undefined {
+function validateProcessTarget({ service, process }: ProcessTarget): ParamRejection | undefined {
   if (service === undefined && process === undefined) {
     return { message: "this fault needs 'service' or 'process', for example service: zebra or process: sleep" };
   }

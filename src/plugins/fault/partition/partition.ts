@@ -82,6 +82,8 @@ const schema = z
 export const partition: WireFaultKind<PartitionParams> = {
   name: 'partition',
   scope: 'wire',
+  traits: { impact: 'removal', isSilent: true, needsReaction: false },
+  hunt: { targets: 'single', lengths: { short: 1, long: 4 }, minMs: 1 },
   vendorSupport: 'all',
   about:
     'Splits nodes into sides that cannot reach each other. All affected links change at the same time and keep carrier. A link between two sides drops all packets. If the sides are connected through a switch that is on no side, chaos drops each frame by the node that sent it, whatever MAC address it has.',

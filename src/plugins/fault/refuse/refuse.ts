@@ -39,6 +39,8 @@ export type RefuseParams = Readonly<z.output<typeof schema>>;
 export const refuse: WireFaultKind<RefuseParams> = {
   name: 'refuse',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: true, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 2.5 }, minMs: 5000 },
   vendorSupport: 'all',
   hasTrafficFilter: ({ match }) => !isEmptyFrameClass(match),
   about:

@@ -22,9 +22,11 @@ export const FORCED_STOP_KEY = 'forced stop';
 export const restart: NodeFaultKind<RestartParams> = {
   name: 'restart',
   scope: 'node',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: false },
+  hunt: { targets: 'groups', lengths: { short: 4.5 }, minMs: 1000, maxMs: 1000, isCostly: true },
   vendorSupport: 'containers',
   targetType: 'nodes',
-  needsProgram: true,
+  programKeys: ['service'],
   about:
     'Restarts a daemon once, at the start of the fault. chaos sends SIGTERM, or the `STOPSIGNAL` of a pulled image, waits for the exit and the `downtime`, and starts the daemon again. If the daemon has not exited after 10 s, or the `stop_grace_period` of a Compose service, chaos kills it and says so in the event.',
   schema,

@@ -83,6 +83,8 @@ const schema: z.ZodType<VrrpAdvert> = z
 export const rogueVrrp: WireFaultKind<VrrpAdvert> = {
   name: 'rogue-vrrp',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'timeline', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'all',
   about:
     'Sends VRRP advertisements from a rogue router with a higher priority. The real master becomes a backup, and no router serves the virtual address.',

@@ -37,6 +37,8 @@ function validateParams(params: RouteParams): ParamRejection | undefined {
 export const route: NodeFaultKind<RouteParams> = {
   name: 'route',
   scope: 'node',
+  traits: { impact: 'edit', isSilent: false, needsReaction: false },
+  hunt: { targets: 'timeline', lengths: { short: 4, long: 4 }, minMs: 200 },
   vendorSupport: 'none',
   targetType: 'nodes',
   about: 'Makes a router withdraw a prefix, leak a prefix, or black-hole the traffic for a prefix.',

@@ -65,6 +65,8 @@ export type StormParams = Readonly<z.output<typeof schema>>;
 export const storm: WireFaultKind<StormParams> = {
   name: 'storm',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 1000, maxMs: 5000, isCostly: true },
   vendorSupport: 'all',
   about:
     'Injects a broadcast, multicast, unknown unicast or ARP storm, like a faulty port. Every switch floods these frames. chaos counts how often they cross each segment.',

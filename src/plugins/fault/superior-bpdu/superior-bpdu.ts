@@ -62,6 +62,8 @@ const schema: z.ZodType<ConfigBpdu> = z
 export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   name: 'superior-bpdu',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'all',
   about:
     'Sends superior BPDUs from a rogue root bridge. The spanning tree reconverges toward the rogue, and again after the BPDUs stop.',
@@ -69,6 +71,7 @@ export const superiorBpdu: WireFaultKind<ConfigBpdu> = {
   example: 'superior-bpdu: { link: dci, toward: sw-b, priority: 0 }',
   verificationMethod:
     'the switch at the end of the link must stop sending BPDUs on that port, as it does on a root port. If no switch runs spanning tree, the run is inconclusive',
+  describesOnlySettings: true,
   describe: ({ priority, mac, version, helloNs }) =>
     `${version} root ${priority.toString(16).padStart(4, '0')}.${mac}, ${formatSendInterval(helloNs)}`,
   reactionCheck: {

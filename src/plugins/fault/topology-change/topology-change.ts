@@ -16,6 +16,8 @@ export type TopologyChangeParams = Readonly<z.output<typeof schema>>;
 export const topologyChange: WireFaultKind<TopologyChangeParams> = {
   name: 'topology-change',
   scope: 'wire',
+  traits: { impact: 'disturbance', isSilent: false, needsReaction: true },
+  hunt: { targets: 'single', lengths: { long: 1.5 }, minMs: 5000 },
   vendorSupport: 'all',
   about:
     'Sends STP topology change notifications (TCNs) from a rogue switch. While they arrive, all switches age out their MAC tables quickly and flood traffic.',

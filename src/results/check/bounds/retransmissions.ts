@@ -9,9 +9,7 @@ import { overlapsAny, totalNs, uniteSpans } from '../time-spans.ts';
 import { BRIEF_LOSS_NS, getLongestRetransmissionNs, isPlausibleCount, ROUND_TRIPS_PER_REQUEST } from './assumptions.ts';
 import { getPermanentLossRatio, getRoundTripLossRatio, hasAtMostLightRandomLoss } from './link-impairments.ts';
 import type { Flow, RandomLoss, SignalLog, Wait } from './signal-log.ts';
-
-/** These faults remove a link, a node or a program. Once traffic has moved to another path, they delay no request. */
-const REMOVING_KINDS = new Set(['admin-down', 'black-hole', 'carrier-loss', 'kill', 'node-stop', 'partition']);
+import { faultKinds } from '../../../plugins/fault/registry.ts';
 
 export function readRandomLoss(plan: Pick<Plan, 'topology' | 'steps'>, times: RunTimes): RandomLoss {
   const permanentRatio = getPermanentLossRatio(plan.topology);
@@ -30,7 +28,8 @@ export function readRandomLoss(plan: Pick<Plan, 'topology' | 'steps'>, times: Ru
     }
     const whole = { fromNs: step.startNs, toNs: (step.endNs ?? times.endNs) + BRIEF_LOSS_NS };
     others.push(whole);
-    if (faults.length > 0 && faults.every(({ kind }) => REMOVING_KINDS.has(kind))) {
+    // Once traffic has moved to another path, a removed link, node or program delays no request.
+    if (faults.length > 0 && faults.every(({ kind }) => faultKinds[kind]?.traits.impact === 'removal')) {
       for (const edgeNs of step.active.flatMap(({ fromNs, toNs }) => [fromNs, toNs]))
         disturbances.push({ fromNs: edgeNs, toNs: edgeNs + BRIEF_LOSS_NS });
     } else disturbances.push(whole);

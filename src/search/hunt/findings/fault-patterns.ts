@@ -4,6 +4,7 @@ import { targetKeys } from '../../../experiment/plan/target/resolve-target.ts';
 import { isMap } from '../../../base/collections/is-map.ts';
 import type { HuntedLab } from '../hunted-lab.ts';
 import type { ScheduleStep } from '../schedule.ts';
+import { faultKinds } from '../../../plugins/fault/registry.ts';
 
 /** The faults that cause a failure together, with one test for each. */
 export type FaultPattern = readonly ((fault: WrittenFault) => boolean)[];
@@ -79,9 +80,7 @@ export function getSimilarityKey({ kind, settings }: WrittenFault, lab: HuntedLa
     return value === link.id ? roles : [lab.getRole(value.slice(0, value.indexOf(':'))), roles];
   };
   // A fault from the scenario's timeline, such as `exec`, is identified by all its settings.
-  const isStrength = (key: string): boolean => !PLACE_KEYS.includes(key) && !TEXT_KINDS.includes(kind);
+  const isStrength = (key: string): boolean => !PLACE_KEYS.includes(key) && faultKinds[kind]!.traits.impact !== 'edit';
   const parts = Object.entries(settings).map(([key, value]) => (isStrength(key) ? key : [key, generalize(value)]));
   return JSON.stringify([kind, parts.map((part) => JSON.stringify(part)).sort()]);
 }
-
-const TEXT_KINDS: readonly string[] = ['config', 'dns', 'exec', 'move', 'route'];

@@ -5,15 +5,13 @@ import type { Plan } from '../../../experiment/plan/plan.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import { getStepId, type Schedule, type ScheduleStep } from '../schedule.ts';
 
-/** The descriptions of these kinds list only settings, so the kind must be named too. */
-const NAMED_KINDS: readonly string[] = ['config', 'exec', 'mac-flapping', 'superior-bpdu'];
-
 /** Describes each step, such as 'Link wan (r1 ↔ r2): all packets dropped, carrier stays up, for 12 s, from 3 s on'. */
 export function describeSchedule({ steps }: Schedule, plan: Plan): readonly string[] {
   return steps.map((step, index) => {
     const faults = plan.steps.find(({ id }) => id === getStepId(index))?.faults ?? [];
     const effects = faults.map((fault) => {
-      const effect = faultKinds[fault.kind]?.describe(fault.params) || fault.kind;
+      const kind = faultKinds[fault.kind]!;
+      const effect = kind.describe(fault.params) || fault.kind;
       // The sides of a partition say more than its links.
       if (fault.kind === 'partition') return `Partition ${effect}`;
       const { nodes, directions, endpoints } = fault.target;
@@ -25,7 +23,7 @@ export function describeSchedule({ steps }: Schedule, plan: Plan): readonly stri
             : ['Interface', endpoints.length];
       // A target that is selected at run time names its own kind.
       const prefix = count === 0 ? 'The' : `${noun}${count > 1 ? 's' : ''}`;
-      return `${prefix} ${describeTarget(fault, plan.topology, faultKinds)}: ${NAMED_KINDS.includes(fault.kind) ? `${fault.kind} with ` : ''}${effect}`;
+      return `${prefix} ${describeTarget(fault, plan.topology, faultKinds)}: ${kind.describesOnlySettings ? `${fault.kind} with ` : ''}${effect}`;
     });
     return `${effects.join('; ')}, ${describeTiming(step)}`;
   });

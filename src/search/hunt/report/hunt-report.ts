@@ -2,8 +2,8 @@ import type { ReportChain } from '../../../results/report/report.ts';
 import type { SeedCounts } from '../findings/finding.ts';
 import type { UnusedCheck } from '../scenario-template.ts';
 import type { FaultCatalog } from '../search/catalog.ts';
-import type { FaultLength } from '../search/fault-lengths.ts';
 import type { SearchMode } from '../search/schedule-source.ts';
+import type { FaultLength } from '../../../plugins/fault/fault-traits.ts';
 
 export const HUNT_SCHEMA = 'chaos.hunt/1';
 export const HUNT_PAGE_FILE = 'hunt.html';

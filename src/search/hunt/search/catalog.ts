@@ -26,12 +26,6 @@ export interface CatalogInputs {
   readonly isValid: (schedule: Schedule) => boolean;
 }
 
-/** These kinds need settings that chaos cannot derive from a lab, such as a command or a prefix. */
-const KINDS_FROM_TIMELINE: readonly string[] = ['config', 'dns', 'exec', 'loop', 'move', 'rogue-vrrp', 'route'];
-
-/** These kinds can select a program by its process name. */
-const PROGRAM_KINDS: readonly string[] = ['kill', 'pause', 'memory-pressure', 'disk-slow'];
-
 /** A kind counts as unusable if this many of its options are invalid. */
 const MAX_TESTED_OPTIONS = 40;
 
@@ -55,7 +49,7 @@ export function buildCatalog(inputs: CatalogInputs): FaultCatalog {
     if (kind === 'drop') return 'no observer of a protocol, such as ospf or vrrp, says which frames matter';
     if (kind === 'bgp-reset') return 'no allowed node has a BGP daemon that a bgp observer watches';
     if (kind === 'admin-down') return 'no allowed node has a daemon that would restore its routes';
-    if (!KINDS_FROM_TIMELINE.includes(kind)) return 'no suitable target';
+    if (faultKinds[kind]!.hunt.targets !== 'timeline') return 'no suitable target';
     return examples.some((example) => example.kind === kind)
       ? "the timeline's example reads a file, or its target or duration is outside the limits of the 'hunt' block"
       : "used only if the scenario's timeline has an example";
@@ -81,7 +75,10 @@ function withoutFinishedJobs(limits: HuntLimits, { nodes }: HuntedLab): HuntLimi
 /** Returns whether an `exec` line may start a program that faults can hit. Only a run shows whether it does. */
 export function mayHaveProgramTargets(lab: HuntedLab, { nodes, kinds }: HuntLimits): boolean {
   const commands = lab.nodes.flatMap(({ name, node }) => (nodes.has(name) ? node.exec : []));
-  return PROGRAM_KINDS.some((kind) => kinds.has(kind)) && commands.some(([program]) => program !== 'ip');
+  const selectsProcess = Object.values(faultKinds).some(
+    (kind) => kinds.has(kind.name) && kind.scope === 'node' && kind.programKeys?.includes('process'),
+  );
+  return selectsProcess && commands.some(([program]) => program !== 'ip');
 }
 
 /** Returns true if a schedule can contain a power failure, which needs another kernel than the other faults. */

@@ -29,38 +29,3 @@ export function toFaults({ kind, settings, parts = [{}] }: FaultOption, more?: o
 export function isLiveTarget({ settings }: WrittenFault): boolean {
   return JSON.stringify(settings).includes('{"now":');
 }
-
-/** How the generator uses one kind of fault. */
-export interface KindUsage {
-  /** Shorter faults of this kind usually have no effect that chaos can verify. */
-  readonly minMs?: number;
-  readonly maxMs?: number;
-  /** Set if a step takes much CPU time, for example because it starts programs. */
-  readonly isCostly?: true;
-}
-
-const USAGE_BY_KIND: Readonly<Record<string, KindUsage>> = {
-  kill: { isCostly: true },
-  'black-hole': {},
-  impair: { minMs: 1000 },
-  pause: {},
-  'node-stop': { isCostly: true },
-  'carrier-loss': {},
-  'admin-down': {},
-  partition: {},
-  'node-pause': {},
-  restart: { minMs: 1000, maxMs: 1000, isCostly: true },
-  drop: { minMs: 5000 },
-  'bgp-reset': { minMs: 1000, maxMs: 1000 },
-  exec: { minMs: 200 },
-  route: { minMs: 200 },
-  // The lab handles each frame or each period of these faults, which takes real time.
-  storm: { minMs: 1000, maxMs: 5000, isCostly: true },
-  loop: { minMs: 5000, maxMs: 30_000, isCostly: true },
-  'cpu-pressure': { minMs: 3000, maxMs: 60_000 },
-  'mac-flapping': { minMs: 3000, maxMs: 60_000 },
-};
-
-export function getKindUsage(kind: string): KindUsage {
-  return USAGE_BY_KIND[kind] ?? { minMs: 5000 };
-}

@@ -6,9 +6,7 @@ import { formatScenarioMs } from '../schedule.ts';
 import type { Dice } from './dice.ts';
 import type { FaultOption } from './fault-options.ts';
 import { listFailureGroups } from './failure-groups.ts';
-
-/** The kinds of fault that also hit several nodes at once, as a power failure or a bad deployment does. */
-const GROUP_KINDS: readonly string[] = ['node-stop', 'node-pause', 'kill', 'pause', 'restart'];
+import { faultKinds } from '../../../plugins/fault/registry.ts';
 
 /** The settings of an `impair` fault that a hunt draws at random, and those of its systematic pass. */
 export const IMPAIRMENTS = { vary: drawImpairment, typical: [{ loss: '50%' }, { delay: '1s' }] };
@@ -33,7 +31,7 @@ export function listNodeOptions(lab: HuntedLab, limits: HuntLimits): readonly Fa
       nodes,
       hasFullKernel,
     )
-      .filter(({ kind, shape }) => GROUP_KINDS.includes(kind) && shape === undefined)
+      .filter(({ kind, shape }) => faultKinds[kind]!.hunt.targets === 'groups' && shape === undefined)
       .map((option) => ({ ...option, weight, shape: 'group' as const })),
   );
   const fitsAtOnce = ({ parts = [] }: FaultOption): boolean =>

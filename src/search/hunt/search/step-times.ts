@@ -2,8 +2,8 @@ import type { HuntLimits } from '../../../experiment/plan/plan-hunt.ts';
 import type { ScheduleStep } from '../schedule.ts';
 import type { Dice } from './dice.ts';
 import { clampDuration, isSilent } from './fault-lengths.ts';
-import { getKindUsage } from './fault-options.ts';
 import type { LabTimers } from './lab-timers.ts';
+import { faultKinds } from '../../../plugins/fault/registry.ts';
 
 type Times = Pick<ScheduleStep, 'atMs' | 'forMs'>;
 
@@ -37,7 +37,7 @@ export class StepTimes {
   /** Returns at least one repetition. Each one starts between 0 and `burstMs`. */
   drawRepetitions(kind: string, burstMs: number): readonly Times[] {
     const dice = this.#dice;
-    const maxCount = dice.pick(getKindUsage(kind).isCostly === true ? MAX_COSTLY_REPETITIONS : MAX_REPETITIONS);
+    const maxCount = dice.pick(faultKinds[kind]!.hunt.isCostly === true ? MAX_COSTLY_REPETITIONS : MAX_REPETITIONS);
     const longestMs = burstMs * dice.pick(PACES);
     const repetitions: Times[] = [];
     for (let atMs = dice.between(0, burstMs / 3); atMs <= burstMs && repetitions.length < maxCount;) {

@@ -3,7 +3,8 @@ import type { WrittenFault } from '../../../experiment/plan/plan-hunt.ts';
 import type { FaultCatalog } from './catalog.ts';
 import { Deck, type Dice } from './dice.ts';
 import { isSlow, listLengths } from './fault-lengths.ts';
-import { getKindUsage, toFaults, type FaultOption } from './fault-options.ts';
+import { toFaults, type FaultOption } from './fault-options.ts';
+import { faultKinds } from '../../../plugins/fault/registry.ts';
 
 /** Faults that start and end together. There are several if they hit all processes of a node. */
 export type FaultSet = readonly WrittenFault[];
@@ -54,5 +55,5 @@ export class Swarm {
 /** A hunt can try few of the possible sequences, so it prefers the kinds that are promising and cheap. */
 function getKindWeight(kind: string): number {
   const priority = maxOf(listLengths(kind).map(([length, each]) => (isSlow(length) ? 0 : each)));
-  return Math.ceil(priority ** 2 / (getKindUsage(kind).isCostly === true ? 8 : 4));
+  return Math.ceil(priority ** 2 / (faultKinds[kind]!.hunt.isCostly === true ? 8 : 4));
 }

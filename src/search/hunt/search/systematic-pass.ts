@@ -3,9 +3,10 @@ import type { WrittenFault } from '../../../experiment/plan/plan-hunt.ts';
 import type { RunSummary } from '../run-summary.ts';
 import type { ScheduleStep } from '../schedule.ts';
 import type { GeneratorInputs } from './burst-generator.ts';
-import { getFaultTimes, isSilent, isSlow, listLengths, type FaultLength } from './fault-lengths.ts';
+import { getFaultTimes, isSilent, isSlow, listLengths } from './fault-lengths.ts';
 import { isLiveTarget, toFaults, type FaultOption } from './fault-options.ts';
 import type { TargetClasses } from './target-classes.ts';
+import type { FaultLength } from '../../../plugins/fault/fault-traits.ts';
 
 /** One case of the pass: a fault on one class of targets, for one length. */
 export interface PassCase {
