@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import type { Stored } from '../../base/collections/stored.ts';
 import { anyName, number, text, texts } from './event-fields.ts';
-
-export type RoutingProtocol = 'ospf' | 'ospf6' | 'isis' | 'bgp' | 'bfd' | 'zebra';
+import type { RoutingProtocol } from './routing-protocols.ts';
 
 /**
  * A stage of routing convergence.

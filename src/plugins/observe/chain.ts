@@ -1,6 +1,6 @@
 import type { TimeSpan } from '../../base/collections/time-span.ts';
-import type { RoutingProtocol } from '../../model/events/routing-events.ts';
 import type { SignalValue } from '../../model/signal/expression.ts';
+import type { RoutingProtocol } from '../../model/events/routing-protocols.ts';
 
 /**
  * One entry in the chain of events, which is the list that a report shows under a failed check. An entry states a fact

@@ -9,6 +9,7 @@ import type {
   ReportPhase,
   ReportTables,
 } from './report.ts';
+import { getProtocolTitle } from '../../model/events/routing-protocols.ts';
 
 /**
  * The label of each convergence phase. A phase is named after the milestone that ends it. All report formats use these
@@ -125,19 +126,11 @@ export function getConvergenceNotes({ events, timers, leftOut }: ReportConvergen
       const nodeList = nodes.length > 3 ? formatCount(nodes.length, 'node') : formatList(nodes);
       return `${name} ${formatMs(valueMs)}${nodes.length < nodeCount ? ` (${nodeList})` : ''}`;
     });
-    return `${PROTOCOL_NAMES[protocol] ?? protocol} timers: ${texts.join(', ')}`;
+    return `${getProtocolTitle(protocol)} timers: ${texts.join(', ')}`;
   });
   const omittedNote = `Not shown: ${formatCount(leftOut, 'event')} with the shortest time until the next event`;
   return [...suggestRemedies(events), ...lines, ...(leftOut === 0 ? [] : [omittedNote])];
 }
-
-const PROTOCOL_NAMES: Readonly<Partial<Record<string, string>>> = {
-  bfd: 'BFD',
-  bgp: 'BGP',
-  isis: 'IS-IS',
-  ospf: 'OSPF',
-  ospf6: 'OSPFv3',
-};
 
 export const CONVERGENCE_HEADER: readonly string[] = [
   'event',

@@ -8,9 +8,10 @@ import type { PlannedObserver, PlannedStep } from '../plan.ts';
 import { listPossibleFaults } from '../target/resolve-roles.ts';
 import { findConcurrentSets, iterateActiveSteps } from './concurrent-steps.ts';
 import { getActivePeriodHint, getOverlapHint, getStepName } from './step-hints.ts';
+import { routingProtocols } from '../../../model/events/routing-protocols.ts';
 
 /** The observers that take the LAN of each interface from the lab file. */
-const LAN_OBSERVERS: readonly string[] = ['address', 'bfd', 'bgp', 'isis', 'ospf', 'vrrp'];
+const LAN_OBSERVERS: readonly string[] = ['address', 'vrrp', ...routingProtocols.map(({ observer }) => observer.kind)];
 
 /** Rejects a `move` that never completes, or that would invalidate what chaos derives from the lab's topology. */
 export function validateMoves(

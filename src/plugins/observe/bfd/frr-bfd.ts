@@ -6,6 +6,7 @@ import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr/frr-dialect.ts';
 import { catchUnsupported, UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BfdSession } from './bfd-reducer.ts';
 import type { BfdState, BfdDiagnostic } from './bfd.ts';
+import { ROUTING_PROTOCOLS } from '../../../model/events/routing-protocols.ts';
 
 /** The spelling of each diagnostic in the log and in the table. */
 const DIAGNOSTIC_SPELLINGS: readonly (readonly [diagnostic: BfdDiagnostic, log: string, table: string])[] = [
@@ -99,7 +100,7 @@ const SHOW_PEERS = 'show bfd peers json';
 
 /** Describes how to query and parse the sessions of bfdd, the BFD daemon of FRR. */
 export const frrBfdDialect: FrrDialect<BfdSession> = {
-  daemon: 'bfdd',
+  daemon: ROUTING_PROTOCOLS.bfd.frr.daemon,
   protocol: 'bfd',
   otherSpeakers: [BIRD_SPEAKER],
   table: {

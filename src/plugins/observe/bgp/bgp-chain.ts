@@ -7,7 +7,7 @@ export function bgpChain(
   { prefix = 'the prefix' }: { readonly prefix?: string | undefined },
 ): readonly ChainEvent[] {
   return [
-    ...neighborChain(log, 'bgp', 'BGP session', 'established', 'reason'),
+    ...neighborChain(log, 'bgp', 'reason'),
     // The state stays 'established' if one of several parallel sessions goes down.
     ...log.changes('reason', ({ keys: [node, peer], to, getRelated }) =>
       to === 'none' || getRelated('state') !== 'established'

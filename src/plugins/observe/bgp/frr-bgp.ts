@@ -11,6 +11,7 @@ import {
 import { BIRD_SPEAKER, createQueueTimerRule, type FrrDialect } from '../clients/frr/frr-dialect.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES, BGP_STATES_BY_NAME, type BgpState } from './bgp.ts';
+import { ROUTING_PROTOCOLS } from '../../../model/events/routing-protocols.ts';
 
 export interface FrrBgpSession extends BgpSession {
   /** The address or interface that identifies the neighbor in the configuration and the log. */
@@ -156,7 +157,7 @@ export const SHOW_NEIGHBORS = 'show bgp vrf all neighbors json';
 
 /** Describes how to query and parse the sessions of bgpd, the BGP daemon of FRR. */
 export const frrBgpDialect: FrrDialect<FrrBgpSession> = {
-  daemon: 'bgpd',
+  daemon: ROUTING_PROTOCOLS.bgp.frr.daemon,
   protocol: 'bgp',
   otherSpeakers: [BIRD_SPEAKER],
   table: {

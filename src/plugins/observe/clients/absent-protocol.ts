@@ -1,14 +1,5 @@
-import type { RoutingProtocol } from '../../../model/events/routing-events.ts';
 import type { DaemonResponse } from './daemon-session.ts';
-
-const PROTOCOL_NAMES: Readonly<Record<RoutingProtocol, string>> = {
-  ospf: 'OSPF',
-  ospf6: 'OSPFv3',
-  isis: 'IS-IS',
-  bgp: 'BGP',
-  bfd: 'BFD',
-  zebra: 'zebra',
-};
+import { type RoutingProtocol, getProtocolTitle } from '../../../model/events/routing-protocols.ts';
 
 /** Detects that an observer's routing daemon never ran on any of its nodes. */
 export class AbsentProtocolDetector {
@@ -24,6 +15,6 @@ export class AbsentProtocolDetector {
   /** Returns the notice, if there is one. Call it at the end of the run, because a daemon may start late. */
   getNotice(id: string, protocol: RoutingProtocol): string | undefined {
     if (!this.#wasDown || this.#mayHaveRun) return undefined;
-    return `${id}: no observed node ran ${PROTOCOL_NAMES[protocol]} during this run. Enable its daemon in the lab, or remove this observer.`;
+    return `${id}: no observed node ran ${getProtocolTitle(protocol)} during this run. Enable its daemon in the lab, or remove this observer.`;
   }
 }

@@ -1,8 +1,9 @@
 import type { TimestampConverter } from '../../../base/linux/syscall/clock.ts';
-import type { RoutingProtocol, RoutingStep, RoutingTimers } from '../../../model/events/routing-events.ts';
+import type { RoutingStep, RoutingTimers } from '../../../model/events/routing-events.ts';
 import type { NeighborRow } from './dialect.ts';
 import type { QueryWatch } from './query-watch.ts';
 import type { NeighborTableListener } from './neighbor-history.ts';
+import type { RoutingProtocol } from '../../../model/events/routing-protocols.ts';
 
 /** The clock, settings and callbacks that the monitor of one routing daemon needs. */
 export interface DaemonMonitorContext {

@@ -5,7 +5,6 @@ import { readNodeClock } from '../../../base/linux/process/node-clock.ts';
 import { skewFilePath } from '../../../model/service/skew-file.ts';
 import { monotonicNs, TimestampConverter } from '../../../base/linux/syscall/clock.ts';
 import type { StartedLab, StartedNode } from '../../../lab/drivers/lab.ts';
-import type { RoutingProtocol } from '../../../model/events/routing-events.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
 import type { RunEventBody } from '../../../model/events/events.ts';
 import { frrBfdDialect } from '../bfd/frr-bfd.ts';
@@ -32,6 +31,7 @@ import { QueryWatch } from './query-watch.ts';
 import { runsBird } from './router-nodes.ts';
 import type { SilenceFiller } from './silence-filler.ts';
 import { toNodePath } from '../../../base/linux/fs/node-path.ts';
+import type { RoutingProtocol } from '../../../model/events/routing-protocols.ts';
 
 interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   /** Called before a table if changes may have been missed since the node's last one. */
@@ -138,14 +138,14 @@ function reportUnobservedRouters<Row extends NeighborRow>(
   }
 }
 
-const DIALECTS: readonly FrrDialect[] = [
-  zebraDialect,
-  frrOspfDialect,
-  frrOspf6Dialect,
-  frrIsisDialect,
-  frrBgpDialect,
-  frrBfdDialect,
-];
+const DIALECTS: Readonly<Record<RoutingProtocol, FrrDialect>> = {
+  zebra: zebraDialect,
+  ospf: frrOspfDialect,
+  ospf6: frrOspf6Dialect,
+  isis: frrIsisDialect,
+  bgp: frrBgpDialect,
+  bfd: frrBfdDialect,
+};
 /** BIRD is one daemon for all protocols. */
 const BIRD_DAEMON = 'bird';
 /** BIRD's messages are timestamped on arrival, after both BIRD and the engine have been scheduled. */
@@ -232,7 +232,7 @@ class RouterClient {
     const node = this.#context.lab.node(name);
     const daemons = runsBird(node.topology)
       ? [[BIRD_DAEMON, this.#createMonitor(node, BIRD_DAEMON)] as const]
-      : DIALECTS.map((each) => [each.daemon, this.#createMonitor(node, each)] as const);
+      : Object.values(DIALECTS).map((each) => [each.daemon, this.#createMonitor(node, each)] as const);
     this.#monitored.set(name, new Map(daemons));
   }
 

@@ -10,6 +10,7 @@ import {
 import type { FrrDialect } from '../clients/frr/frr-dialect.ts';
 import type { IsisAdjacency } from './isis-reducer.ts';
 import type { AdjacencyState } from './isis.ts';
+import { ROUTING_PROTOCOLS } from '../../../model/events/routing-protocols.ts';
 
 /** Matches one adjacency: the neighbor's name, and the more deeply indented lines after it. */
 const ADJACENCY =
@@ -93,7 +94,7 @@ const lspGenerationRule: RoutingTimerRule = {
 
 /** Describes how to query and parse the adjacencies of isisd, the IS-IS daemon of FRR. */
 export const frrIsisDialect: FrrDialect<IsisAdjacency> = {
-  daemon: 'isisd',
+  daemon: ROUTING_PROTOCOLS.isis.frr.daemon,
   protocol: 'isis',
   otherSpeakers: [{ socketPattern: /\/fabricd\.vty$/, name: 'OpenFabric (fabricd)' }],
   table: {

@@ -54,7 +54,7 @@ export const isis: ObserverKind<IsisParams> = {
       ['down'],
     ),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology, runsFrr, 'FRR'),
-  buildChain: (log) => neighborChain(log, 'isis', 'IS-IS adjacency', 'up'),
+  buildChain: (log) => neighborChain(log, 'isis'),
   getKernelNodes: getRouterKernelNodes,
   load: async () => (await import('./isis-runtime.ts')).startIsis,
 };

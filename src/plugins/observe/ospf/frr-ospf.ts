@@ -2,6 +2,7 @@ import { NS_PER_MS, NS_PER_S } from '../../../input/scenario/units.ts';
 import { hasMinUptime, createJsonTimerRule, type NeighborStateChange } from '../clients/dialect.ts';
 import { BIRD_SPEAKER, type FrrDialect } from '../clients/frr/frr-dialect.ts';
 import { FRR_OSPF_STATES, parseOspf6Neighbors, parseOspfNeighbors, type OspfNeighbor } from './ospf-neighbors.ts';
+import { ROUTING_PROTOCOLS } from '../../../model/events/routing-protocols.ts';
 
 /** The events from RFC 2328 10.2 that end an adjacency. */
 const DOWN_REASONS_BY_EVENT: Readonly<Record<string, string>> = {
@@ -40,7 +41,7 @@ const formatNeighbor = (row: OspfNeighbor): string => `neighbor ${row.routerId} 
 
 /** Describes how to query and parse the neighbors of ospfd, the OSPFv2 daemon of FRR. */
 export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
-  daemon: 'ospfd',
+  daemon: ROUTING_PROTOCOLS.ospf.frr.daemon,
   protocol: 'ospf',
   otherSpeakers: [BIRD_SPEAKER],
   table: {
@@ -85,7 +86,7 @@ export const frrOspfDialect: FrrDialect<OspfNeighbor> = {
 
 /** Describes how to query and parse the neighbors of ospf6d, the OSPFv3 daemon of FRR. */
 export const frrOspf6Dialect: FrrDialect<OspfNeighbor> = {
-  daemon: 'ospf6d',
+  daemon: ROUTING_PROTOCOLS.ospf6.frr.daemon,
   protocol: 'ospf6',
   otherSpeakers: [BIRD_SPEAKER],
   table: {

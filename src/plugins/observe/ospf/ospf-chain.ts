@@ -9,6 +9,6 @@ export function ospfChain(log: ChainLog, { version }: { readonly version: number
       const [, frameProtocol, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
       return frameProtocol === protocol ? `${protocol} hellos from router ID ${router}` : undefined;
     }),
-    ...neighborChain(log, version === 3 ? 'ospf6' : 'ospf', `${protocol} adjacency`, 'full'),
+    ...neighborChain(log, version === 3 ? 'ospf6' : 'ospf'),
   ];
 }

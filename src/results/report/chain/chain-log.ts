@@ -1,13 +1,13 @@
 import { findLastChangeIndex, getSignalValueAt, type SignalHistory } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
-import type { RoutingProtocol } from '../../../model/events/routing-events.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
 import type { ChainEvent, ChainLog, SignalChange } from '../../../plugins/observe/chain.ts';
 import { ROUTING_RESOLUTION_NS } from '../../../plugins/observe/time-resolution.ts';
 import { findPreviousSampleNs } from '../sections/sample-times.ts';
 import type { ChainSource } from './chain-source.ts';
 import { findLostFrames } from './lost-frames.ts';
+import type { RoutingProtocol } from '../../../model/events/routing-protocols.ts';
 
 /**
  * Creates the API through which an observer or probe plug-in looks up signal changes and lost frames in a time span.

@@ -3,15 +3,13 @@ import type { HuntedLab } from '../hunted-lab.ts';
 import { estimateCostMs, estimateRecoveryMs } from '../run-cost.ts';
 import type { RunSummary } from '../run-summary.ts';
 import type { ScheduleStep } from '../schedule.ts';
+import { routingProtocols } from '../../../model/events/routing-protocols.ts';
 
 /** The default time in which a daemon detects a silent neighbor, and the interval at which it refreshes its state. */
 const DEFAULT_TIMERS: Readonly<Record<string, { readonly detectS: number; readonly refreshS?: number }>> = {
-  bgpd: { detectS: 180 },
+  ...Object.fromEntries(routingProtocols.map(({ frr }) => [frr.daemon, frr])),
   bird: { detectS: 240, refreshS: 1800 },
-  isisd: { detectS: 30, refreshS: 900 },
   ldpd: { detectS: 180 },
-  ospf6d: { detectS: 40, refreshS: 1800 },
-  ospfd: { detectS: 40, refreshS: 1800 },
   pimd: { detectS: 105 },
   ripd: { detectS: 180 },
   ripngd: { detectS: 180 },

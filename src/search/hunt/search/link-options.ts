@@ -12,15 +12,13 @@ import type { FaultOption } from './fault-options.ts';
 import { mayChangeInterfaces } from './within-limits.ts';
 import { listSites } from './failure-groups.ts';
 import { IMPAIRMENTS } from './node-options.ts';
+import { routingProtocols } from '../../../model/events/routing-protocols.ts';
 
 /** The traffic classes that a lab carries if it has this observer. */
 const PROTOCOLS_BY_OBSERVER: Readonly<Record<string, readonly string[]>> = {
+  ...Object.fromEntries(routingProtocols.map(({ observer, frameClasses }) => [observer.kind, frameClasses])),
   arp: ['arp'],
-  bfd: ['bfd'],
-  bgp: ['bgp'],
   bond: ['lacp'],
-  isis: ['isis'],
-  ospf: ['ospf', 'ospf-hello'],
   stp: ['bpdu'],
   vrrp: ['vrrp'],
 };

@@ -18,10 +18,9 @@ export function listDaemonObservers(
   { virtualAddresses }: TrafficEndpoints,
 ): readonly DaemonObserver[] {
   const { signals, runsSpanningTree } = survey;
-  const sessions = SESSIONS.flatMap(({ id }) => {
-    const signal = signals.has(`${id}.sessions`) ? `${id}.sessions` : `${id}.neighbors`;
+  const sessions = SESSIONS.flatMap(({ count: signal, observe }) => {
     const count = Number(signals.get(signal));
-    return count > 0 ? { observe: { [id]: SURVEY_OBSERVERS[id] }, healthy: `${signal} >= ${count}` } : [];
+    return count > 0 ? { observe: observe(), healthy: `${signal} >= ${count}` } : [];
   });
   const addresses = virtualAddresses
     .filter((address) => !isLinkLocal(address))

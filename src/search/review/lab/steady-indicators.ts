@@ -41,8 +41,9 @@ function listSessions({ surveys, match }: SurveyedLabs, side: Side): readonly In
   const pairs = findConnectedPairs(getRouterNodes(undefined, topology), topology)
     .filter(([from, to]) => from < to)
     .map(([from, to]) => [nodes.get(from), nodes.get(to)] as const);
-  return SESSIONS.flatMap(({ id, name, plural, up }): readonly Indicator[] => {
-    const observe = { [id]: SURVEY_OBSERVERS[id] };
+  return SESSIONS.flatMap((session): readonly Indicator[] => {
+    const { id, name, plural, up, count } = session;
+    const observe = session.observe();
     const changed = pairs.flatMap(([from, to]) => {
       const getSignal = (of: Side): string => instancePath(`${id}.state`, from?.names[of] ?? '', to?.names[of] ?? '');
       const isUp = (of: Side): boolean => up.some((state) => state === surveys[of].signals.get(getSignal(of)));
@@ -59,7 +60,6 @@ function listSessions({ surveys, match }: SurveyedLabs, side: Side): readonly In
       };
     });
     // Sessions between loopback addresses, or through a tunnel, have no signal of their own.
-    const count = `${id}.${id === 'bgp' || id === 'bfd' ? 'sessions' : 'neighbors'}`;
     return changed.length > 0 ? changed : expectSameCount({ surveys, match }, count, plural, observe);
   });
 }

@@ -66,11 +66,7 @@ export const STATE_OBSERVER = { state: { inventory: {} } } as const;
 
 /** The observers that a survey uses if they apply to the lab. */
 export const SURVEY_OBSERVERS = {
-  ospf: { ospf: { poll: '10s' } },
-  ospf3: { ospf: { version: 3, poll: '10s' } },
-  isis: { isis: { poll: '10s' } },
-  bgp: { bgp: { poll: '10s' } },
-  bfd: { bfd: { poll: '10s' } },
+  ...Object.fromEntries(SESSIONS.flatMap(({ observe }) => Object.entries(observe()))),
   tree: { stp: {} },
   cluster: { quorum: {} },
   database: { replication: {} },

@@ -4,7 +4,7 @@ import type { Topology } from '../../../model/topology/topology.ts';
 import { findObserverKind } from '../../../plugins/observe/registry.ts';
 import { validateKernelNodes } from '../../../plugins/observe/vendor-nodes.ts';
 import { SESSIONS } from '../lab/sessions.ts';
-import { SURVEY_OBSERVERS, type LabSurvey } from '../lab/survey.ts';
+import type { LabSurvey } from '../lab/survey.ts';
 import type { ScenarioDraft, YamlSection } from '../review-runner.ts';
 import { toDuration } from '../sampling/lab-experiment.ts';
 
@@ -60,15 +60,12 @@ export function toSteadyDraft(draft: ScenarioDraft): ScenarioDraft {
  */
 export function toFailureDraft(draft: ScenarioDraft, settings: FailureSettings): ScenarioDraft {
   const { survey, healthyMs, losesUnsaved } = settings;
-  const sessions = SESSIONS.flatMap(({ id, up }) =>
+  const sessions = SESSIONS.flatMap(({ id, up, observe }) =>
     [...survey.signals]
       .filter(([name, value]) => name.startsWith(`${id}.state[`) && up.some((state) => state === value))
-      .map(([name]) => ({ id, condition: `(${up.map((state) => `${name} == "${state}"`).join(' or ')})` })),
+      .map(([name]) => ({ observe, condition: `(${up.map((state) => `${name} == "${state}"`).join(' or ')})` })),
   );
-  const observers = sessions.map(
-    ({ id }) =>
-      [id, mapValues(SURVEY_OBSERVERS[id] as Record<string, object>, (params) => ({ ...params, poll: '1s' }))] as const,
-  );
+  const observers = sessions.flatMap(({ observe }) => Object.entries(observe('1s')));
   const healthy = ['state.known', ...settings.conditions, ...sessions.map(({ condition }) => condition)];
   return {
     ...toSteadyDraft(draft),

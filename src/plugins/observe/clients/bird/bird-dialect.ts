@@ -1,7 +1,7 @@
-import type { RoutingProtocol } from '../../../../model/events/routing-events.ts';
 import { UnsupportedStateError } from '../../unknown-reasons.ts';
 import type { BirdTickRule } from './bird-tick-finder.ts';
 import type { NeighborRow, RoutingStepRule, TableDialect, RoutingTimerRule } from '../dialect.ts';
+import type { RoutingProtocol } from '../../../../model/events/routing-protocols.ts';
 
 export const SHOW_PROTOCOLS = 'show protocols all';
 

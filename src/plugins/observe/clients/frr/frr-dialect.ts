@@ -1,4 +1,3 @@
-import type { RoutingProtocol } from '../../../../model/events/routing-events.ts';
 import { NS_PER_MS } from '../../../../input/scenario/units.ts';
 import {
   createTextTimerRule,
@@ -7,6 +6,7 @@ import {
   type TableDialect,
   type RoutingTimerRule,
 } from '../dialect.ts';
+import type { RoutingProtocol } from '../../../../model/events/routing-protocols.ts';
 
 /** A program that implements a routing protocol, and the control socket that identifies it. */
 export interface ProtocolSpeaker {
