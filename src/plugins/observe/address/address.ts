@@ -7,6 +7,7 @@ import { nameListParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { addressChain } from './address-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   address: z.union([z.ipv4(), z.ipv6()]).describe('IP address, without a prefix length'),
@@ -24,12 +25,11 @@ export const address: ObserverKind<AddressParams> = {
   schema,
   example: 'floating: { address: { address: 10.0.10.100 } }',
   title: 'IP address',
-  labels: {
-    holders: 'nodes that have it',
-    holder: 'node that has it',
-    holds: { text: 'assignment', true: 'assigned', false: 'not assigned' },
-  },
-  preferences: { holders: 'one', holder: { bad: ['none', 'several'] }, holds: 'depends' },
+  ...describeSignals({
+    holders: { text: 'nodes that have it', better: 'one' },
+    holder: { text: 'node that has it', better: { bad: ['none', 'several'] } },
+    holds: { text: 'assignment', true: 'assigned', false: 'not assigned', better: 'depends' },
+  }),
   signals(id, params, topology) {
     const nodes = getAddressNodes(params, topology);
     const scope = params.nodes === undefined ? ', in the network with the most holders' : '';

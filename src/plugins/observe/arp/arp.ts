@@ -16,6 +16,7 @@ import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { arpChain } from './arp-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   address: z
@@ -39,24 +40,15 @@ export const arp: ObserverKind<ArpParams> = {
   schema,
   example: "gateway: { arp: { address: 10.0.10.1, mac: 'fw-a:eth1' } }",
   title: 'ARP',
-  labels: {
-    conflict: { text: 'address conflict', true: 'conflict', false: 'no conflict' },
-    misled: 'hosts with a wrong entry',
-    owner: 'cached owner',
-    port: 'switch port of the address',
-    moves: 'MAC address changes',
-    macs: 'MAC table size',
-    'mac-moves': 'MAC moves between ports',
-  },
-  preferences: {
-    conflict: 'lower',
-    misled: 'lower',
-    owner: { bad: ['none', 'several'] },
-    port: { bad: ['several'] },
-    moves: 'depends',
-    macs: 'depends',
-    'mac-moves': 'depends',
-  },
+  ...describeSignals({
+    conflict: { text: 'address conflict', true: 'conflict', false: 'no conflict', better: 'lower' },
+    misled: { text: 'hosts with a wrong entry', better: 'lower' },
+    owner: { text: 'cached owner', better: { bad: ['none', 'several'] } },
+    port: { text: 'switch port of the address', better: { bad: ['several'] } },
+    moves: { text: 'MAC address changes', better: 'depends' },
+    macs: { text: 'MAC table size', better: 'depends' },
+    'mac-moves': { text: 'MAC moves between ports', better: 'depends' },
+  }),
   signals: (id, params, topology) => [
     ...buildHostSignals(id, params, topology),
     ...buildSwitchSignals(id, params, topology),

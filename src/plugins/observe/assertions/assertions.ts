@@ -3,6 +3,7 @@ import type { ObserverKind } from '../observer.ts';
 import { eventSignal } from '../signal-builder.ts';
 import { validateNodeNames } from '../topology-queries.ts';
 import { SDK_ENVIRONMENT } from './output-paths.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   nodes: z
@@ -24,11 +25,10 @@ export const assertions: ObserverKind<AssertionsParams> = {
   example: 'app: { assertions: { nodes: [fw-a, fw-b] } }',
   selectsNodes: true,
   title: 'Assertions',
-  labels: {
-    violated: 'violations',
-    'setup-complete': { text: 'application setup', true: 'complete', false: 'not complete' },
-  },
-  preferences: { violated: 'lower', 'setup-complete': 'higher' },
+  ...describeSignals({
+    violated: { text: 'violations', better: 'lower' },
+    'setup-complete': { text: 'application setup', true: 'complete', false: 'not complete', better: 'higher' },
+  }),
   signals: (id) => [
     eventSignal.count(`${id}.violated`, 'assertions', 'number of assertions that have been violated so far'),
     eventSignal.boolean(`${id}.setup-complete`, 'a program has reported that its setup is complete'),

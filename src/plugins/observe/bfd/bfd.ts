@@ -8,6 +8,7 @@ import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { routingSignal, createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { bfdChain } from './bfd-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /**
  * The states of RFC 5880 6.2. Init counts as 'down', because bfdd does not log it. 'none' means that the session does
@@ -48,22 +49,14 @@ export const bfd: ObserverKind<BfdParams> = {
   schema,
   example: 'fast: { bfd: {} }',
   title: 'BFD',
-  labels: {
-    sessions: 'sessions up',
-    up: { text: 'all sessions', true: 'all up', false: 'not all up' },
-    flaps: 'session losses',
-    'detection-time': 'detection time',
-    state: 'session state',
-    diagnostic: 'last down reason',
-  },
-  preferences: {
-    sessions: 'higher',
-    up: 'higher',
-    flaps: 'lower',
-    'detection-time': 'lower',
-    state: { good: ['up'] },
-    diagnostic: { good: ['none'] },
-  },
+  ...describeSignals({
+    sessions: { text: 'sessions up', better: 'higher' },
+    up: { text: 'all sessions', true: 'all up', false: 'not all up', better: 'higher' },
+    flaps: { text: 'session losses', better: 'lower' },
+    'detection-time': { text: 'detection time', better: 'lower' },
+    state: { text: 'session state', better: { good: ['up'] } },
+    diagnostic: { text: 'last down reason', better: { good: ['none'] } },
+  }),
   signals: (id, params, topology) => [
     routingSignal.count(
       `${id}.sessions`,

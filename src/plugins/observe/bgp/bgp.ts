@@ -12,6 +12,7 @@ import { routingSignal, createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { listNodeNames, type RouterPair } from '../topology-queries.ts';
 import { bgpChain } from './bgp-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /**
  * The states of RFC 4271 8.2.2, in order. 'none' means that the session does not exist or the daemon is not running.
@@ -72,32 +73,19 @@ export const bgp: ObserverKind<BgpParams> = {
   schema,
   example: 'core: { bgp: { prefix: 10.0.10.0/24 } }',
   title: 'BGP',
-  labels: {
-    sessions: 'established sessions',
-    established: { text: 'all sessions', true: 'all established', false: 'not all established' },
-    paths: 'paths to the prefix',
-    flaps: 'session losses',
-    'stale-paths': 'stale paths',
-    state: 'session state',
-    reason: 'last down reason',
-    via: 'source of the best path',
-    received: 'prefixes received',
-    sent: 'prefixes advertised',
-    'as-path-length': 'AS path length',
-  },
-  preferences: {
-    sessions: 'higher',
-    established: 'higher',
-    paths: 'higher',
-    flaps: 'lower',
-    'stale-paths': 'lower',
-    state: { good: ['established'] },
-    reason: { good: ['none'] },
-    via: { bad: ['none'] },
-    received: 'depends',
-    sent: 'depends',
-    'as-path-length': 'depends',
-  },
+  ...describeSignals({
+    sessions: { text: 'established sessions', better: 'higher' },
+    established: { text: 'all sessions', true: 'all established', false: 'not all established', better: 'higher' },
+    paths: { text: 'paths to the prefix', better: 'higher' },
+    flaps: { text: 'session losses', better: 'lower' },
+    'stale-paths': { text: 'stale paths', better: 'lower' },
+    state: { text: 'session state', better: { good: ['established'] } },
+    reason: { text: 'last down reason', better: { good: ['none'] } },
+    via: { text: 'source of the best path', better: { bad: ['none'] } },
+    received: { text: 'prefixes received', better: 'depends' },
+    sent: { text: 'prefixes advertised', better: 'depends' },
+    'as-path-length': { text: 'AS path length', better: 'depends' },
+  }),
   signals: (id, params, topology) => [
     routingSignal.count(
       `${id}.sessions`,

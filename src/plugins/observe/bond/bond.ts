@@ -9,6 +9,7 @@ import { createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { getPortNames, validateNodeNames } from '../topology-queries.ts';
 import { bondChain } from './bond-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   nodes: z.array(z.string()).min(1).describe('nodes to observe'),
@@ -46,32 +47,19 @@ export const bond: ObserverKind<BondParams> = {
   schema,
   example: 'lag: { bond: { nodes: [fw-a] } }',
   title: 'Bond',
-  labels: {
-    mode: 'mode',
-    up: { text: 'state', true: 'up', false: 'down' },
-    active: 'active member',
-    usable: 'usable members',
-    aggregator: 'LACP aggregator',
-    partner: 'LACP partner',
-    state: 'member role',
-    link: 'member link state',
-    collecting: { text: 'LACP receive', true: 'collecting', false: 'not collecting' },
-    distributing: { text: 'LACP send', true: 'distributing', false: 'not distributing' },
-    lacp: 'LACP partner state',
-  },
-  preferences: {
-    mode: 'depends',
-    up: 'higher',
-    active: { bad: ['none'] },
-    usable: 'higher',
-    aggregator: 'depends',
-    partner: { bad: ['none'] },
-    state: { bad: ['suspended', 'down'] },
-    link: { bad: ['going-down', 'down'] },
-    collecting: 'higher',
-    distributing: 'higher',
-    lacp: { bad: ['expired', 'defaulted'] },
-  },
+  ...describeSignals({
+    mode: { text: 'mode', better: 'depends' },
+    up: { text: 'state', true: 'up', false: 'down', better: 'higher' },
+    active: { text: 'active member', better: { bad: ['none'] } },
+    usable: { text: 'usable members', better: 'higher' },
+    aggregator: { text: 'LACP aggregator', better: 'depends' },
+    partner: { text: 'LACP partner', better: { bad: ['none'] } },
+    state: { text: 'member role', better: { bad: ['suspended', 'down'] } },
+    link: { text: 'member link state', better: { bad: ['going-down', 'down'] } },
+    collecting: { text: 'LACP receive', true: 'collecting', false: 'not collecting', better: 'higher' },
+    distributing: { text: 'LACP send', true: 'distributing', false: 'not distributing', better: 'higher' },
+    lacp: { text: 'LACP partner state', better: { bad: ['expired', 'defaulted'] } },
+  }),
   // It is not known before the run which ports become members.
   signals: (id, { nodes, poll }, topology) =>
     unique(nodes).flatMap((node) => buildNodeSignals(id, node, getPortNames(topology, node), poll)),

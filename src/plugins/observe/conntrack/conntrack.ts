@@ -8,6 +8,7 @@ import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { conntrackChain } from './conntrack-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   pair: nameListParam.describe('two nodes whose kernel conntrack tables should contain the same sessions'),
@@ -30,22 +31,14 @@ export const conntrack: ObserverKind<ConntrackParams> = {
   schema,
   example: 'state: { conntrack: { pair: [fw-a, fw-b] } }',
   title: 'Conntrack',
-  labels: {
-    sessions: 'TCP sessions',
-    survived: 'sessions taken over',
-    invalid: 'invalid packets',
-    missing: 'unsynced sessions',
-    lag: 'sync lag',
-    entries: 'table entries',
-  },
-  preferences: {
-    sessions: 'higher',
-    survived: 'higher',
-    invalid: 'lower',
-    missing: 'lower',
-    lag: 'lower',
-    entries: 'depends',
-  },
+  ...describeSignals({
+    sessions: { text: 'TCP sessions', better: 'higher' },
+    survived: { text: 'sessions taken over', better: 'higher' },
+    invalid: { text: 'invalid packets', better: 'lower' },
+    missing: { text: 'unsynced sessions', better: 'lower' },
+    lag: { text: 'sync lag', better: 'lower' },
+    entries: { text: 'table entries', better: 'depends' },
+  }),
   signals: (id, params, topology) => [
     ...getConntrackNodes(params, topology).flatMap((node) => [
       eventSignal.count(

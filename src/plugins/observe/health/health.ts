@@ -10,6 +10,7 @@ import { nameListParam } from '../parameters.ts';
 import { eventSignal } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { validateNodeNames } from '../topology-queries.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   nodes: nameListParam.describe('nodes to observe (default: all containers of the Compose file)'),
@@ -27,12 +28,11 @@ export const health: ObserverKind<HealthParams> = {
   schema,
   example: 'services: { health: {} }',
   title: 'Containers',
-  labels: {
-    ok: { text: 'health', true: 'healthy', false: 'not healthy' },
-    stable: { text: 'stability', true: 'stable', false: 'not stable' },
-    state: 'state',
-  },
-  preferences: { ok: 'higher', stable: 'higher', state: { bad: ['stopped', 'paused', 'starting', 'unhealthy'] } },
+  ...describeSignals({
+    ok: { text: 'health', true: 'healthy', false: 'not healthy', better: 'higher' },
+    stable: { text: 'stability', true: 'stable', false: 'not stable', better: 'higher' },
+    state: { text: 'state', better: { bad: ['stopped', 'paused', 'starting', 'unhealthy'] } },
+  }),
   signals: (id, params, topology) => [
     eventSignal.boolean(
       `${id}.ok`,

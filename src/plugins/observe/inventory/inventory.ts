@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { ObserverKind } from '../observer.ts';
 import { eventSignal } from '../signal-builder.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({});
 
@@ -14,12 +15,11 @@ export const inventory: ObserverKind<InventoryParams> = {
   schema,
   example: 'state: { inventory: {} }',
   title: 'Addresses and routes',
-  labels: {
-    known: { text: 'access', true: 'readable', false: 'unreadable' },
-    unchanged: { text: 'changes', true: 'unchanged', false: 'changed' },
-    restored: { text: 'recovery', true: 'restored', false: 'not restored' },
-  },
-  preferences: { known: 'higher', unchanged: 'higher', restored: 'higher' },
+  ...describeSignals({
+    known: { text: 'access', true: 'readable', false: 'unreadable', better: 'higher' },
+    unchanged: { text: 'changes', true: 'unchanged', false: 'changed', better: 'higher' },
+    restored: { text: 'recovery', true: 'restored', false: 'not restored', better: 'higher' },
+  }),
   signals: (id) => [
     eventSignal.boolean(`${id}.known`, 'chaos can read the addresses and routes of every node'),
     eventSignal.boolean(

@@ -9,6 +9,7 @@ import { buildSessionPairSignals, NEIGHBOR_DOWN_ALIASES } from '../session-signa
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { neighborChain } from '../neighbor-chain.ts';
 import { getRouterKernelNodes } from '../clients/router-nodes.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** The states in order. An adjacency that the daemon does not list is 'down'. */
 export const ADJACENCY_STATES = ['down', 'initializing', 'up'] as const;
@@ -28,13 +29,12 @@ export const isis: ObserverKind<IsisParams> = {
   schema,
   example: 'core: { isis: {} }',
   title: 'IS-IS',
-  labels: {
-    neighbors: 'adjacencies up',
-    up: { text: 'all adjacencies', true: 'all up', false: 'not all up' },
-    flaps: 'adjacency losses',
-    state: 'adjacency state',
-  },
-  preferences: { neighbors: 'higher', up: 'higher', flaps: 'lower', state: { good: ['up'] } },
+  ...describeSignals({
+    neighbors: { text: 'adjacencies up', better: 'higher' },
+    up: { text: 'all adjacencies', true: 'all up', false: 'not all up', better: 'higher' },
+    flaps: { text: 'adjacency losses', better: 'lower' },
+    state: { text: 'adjacency state', better: { good: ['up'] } },
+  }),
   signals: (id, params, topology) => [
     routingSignal.count(
       `${id}.neighbors`,

@@ -6,6 +6,7 @@ import type { ObserverKind } from '../observer.ts';
 import type { DiagramSignal } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { linkChain } from './link-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   link: z.string().optional().describe('link or endpoint to observe (default: all links)'),
@@ -20,11 +21,10 @@ export const link: ObserverKind<LinkParams> = {
   schema,
   example: 'dci: { link: { link: dci } }',
   title: 'Link',
-  labels: {
-    up: { text: 'state', true: 'up', false: 'down' },
-    carrier: { text: 'carrier', true: 'carrier', false: 'no carrier' },
-  },
-  preferences: { up: 'higher', carrier: 'higher' },
+  ...describeSignals({
+    up: { text: 'state', true: 'up', false: 'down', better: 'higher' },
+    carrier: { text: 'carrier', true: 'carrier', false: 'no carrier', better: 'higher' },
+  }),
   signals(id, params, topology) {
     const links = getObservedLinks(params, topology);
     const endpoints = links.flatMap(({ a, b }) => [endpointName(a), endpointName(b)]);

@@ -10,6 +10,7 @@ import { instancePath } from '../signal-path.ts';
 import { ospfChain } from './ospf-chain.ts';
 import { NEIGHBOR_DOWN_ALIASES } from '../session-signals.ts';
 import { explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** The neighbor states of RFC 2328 10.1, in order. A neighbor that the daemon does not list is 'down'. */
 export const OSPF_NEIGHBOR_STATES = [
@@ -48,13 +49,12 @@ export const ospf: ObserverKind<OspfParams> = {
   schema,
   example: 'core: { ospf: { poll: 1s } }',
   title: 'OSPF',
-  labels: {
-    neighbors: 'adjacency count',
-    full: { text: 'full adjacencies', true: 'all full', false: 'not all full' },
-    'hello-gap': 'time between hellos',
-    state: 'neighbor state',
-  },
-  preferences: { neighbors: 'higher', full: 'higher', 'hello-gap': 'lower', state: { good: ['full'] } },
+  ...describeSignals({
+    neighbors: { text: 'adjacency count', better: 'higher' },
+    full: { text: 'full adjacencies', true: 'all full', false: 'not all full', better: 'higher' },
+    'hello-gap': { text: 'time between hellos', better: 'lower' },
+    state: { text: 'neighbor state', better: { good: ['full'] } },
+  }),
   signals(id, params, topology) {
     const nodes = getOspfNodes(params, topology);
     const closedNodes = listClosedRouters(params, topology);

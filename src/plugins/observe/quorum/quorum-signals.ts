@@ -1,7 +1,6 @@
 import { getSoftwareName } from '../../../model/topology/container/container-software.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import type { SignalSpec } from '../observer.ts';
-import type { SignalPreferences } from '../signal-preference.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { listNodeNames } from '../topology-queries.ts';
@@ -9,16 +8,6 @@ import { listNodeNames } from '../topology-queries.ts';
 /** The role that a member reports. 'down' means that it is not running. */
 const MEMBER_ROLES = ['leader', 'follower', 'no-leader', 'down'] as const;
 export type MemberRole = (typeof MEMBER_ROLES)[number];
-
-export const QUORUM_PREFERENCES: SignalPreferences = {
-  quorate: 'higher',
-  term: 'lower',
-  changes: 'lower',
-  majorities: 'one',
-  leaders: 'one',
-  leader: { bad: ['none'] },
-  role: { bad: ['no-leader'] },
-};
 
 export function listQuorumSignals(
   id: string,

@@ -12,7 +12,8 @@ import { validateMemberNodes, validateSingleCluster, type ClusterMembership } fr
 import { loginParam, nameListParam, pollParam, tlsParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { quorumChain } from './quorum-chain.ts';
-import { listQuorumSignals, QUORUM_PREFERENCES } from './quorum-signals.ts';
+import { listQuorumSignals } from './quorum-signals.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** The images whose daemons this observer can query. */
 const QUORUM_IMAGES = ['etcd', 'redis', 'corosync', 'mariadb'] as const;
@@ -40,16 +41,15 @@ export const quorum: ObserverKind<QuorumParams> = {
   schema,
   example: 'db: { quorum: { poll: 500ms } }',
   title: 'Cluster',
-  labels: {
-    quorate: 'members with quorum',
-    term: 'election term',
-    changes: 'leader changes',
-    majorities: 'groups with quorum',
-    leaders: 'nodes acting as leader',
-    leader: 'elected leader',
-    role: 'member role',
-  },
-  preferences: QUORUM_PREFERENCES,
+  ...describeSignals({
+    quorate: { text: 'members with quorum', better: 'higher' },
+    term: { text: 'election term', better: 'lower' },
+    changes: { text: 'leader changes', better: 'lower' },
+    majorities: { text: 'groups with quorum', better: 'one' },
+    leaders: { text: 'nodes acting as leader', better: 'one' },
+    leader: { text: 'elected leader', better: { bad: ['none'] } },
+    role: { text: 'member role', better: { bad: ['no-leader'] } },
+  }),
   signals(id, params, topology) {
     const members = getQuorumMemberNodes(params, topology);
     return listQuorumSignals(id, params.poll, members, hasLeader(members, topology), topology);

@@ -1,25 +1,12 @@
 import { getSoftwareName } from '../../../model/topology/container/container-software.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import type { SignalSpec } from '../observer.ts';
-import type { SignalPreferences } from '../signal-preference.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 
 /** The role that a server reports. 'down' means that it is not running or not accepting clients. */
 const SERVER_ROLES = ['primary', 'replica', 'down'] as const;
 export type ServerRole = (typeof SERVER_ROLES)[number];
-
-export const REPLICATION_PREFERENCES: SignalPreferences = {
-  'in-sync': 'higher',
-  diverged: 'lower',
-  lag: 'lower',
-  behind: 'lower',
-  parted: 'lower',
-  primaries: 'one',
-  primary: { bad: ['none'] },
-  role: 'depends',
-  timeline: 'depends',
-};
 
 export function listReplicationSignals(
   id: string,

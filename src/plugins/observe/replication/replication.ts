@@ -7,7 +7,8 @@ import { validateMemberNodes, validateSingleCluster } from '../clients/cluster-m
 import { loginParam, nameListParam, pollParam, tlsParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { replicationChain } from './replication-chain.ts';
-import { listReplicationSignals, REPLICATION_PREFERENCES } from './replication-signals.ts';
+import { listReplicationSignals } from './replication-signals.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** The images whose daemons this observer can query. */
 const REPLICATING_IMAGES = ['postgres', 'redis'] as const;
@@ -30,18 +31,17 @@ export const replication: ObserverKind<ReplicationParams> = {
   schema,
   example: 'copies: { replication: { poll: 500ms } }',
   title: 'Replication',
-  labels: {
-    'in-sync': { text: 'replicas', true: 'in sync', false: 'out of sync' },
-    diverged: 'diverged servers',
-    lag: 'lag',
-    behind: 'missing data',
-    parted: 'diverged data',
-    primaries: 'primaries',
-    primary: 'current primary',
-    role: 'server role',
-    timeline: 'timeline ID',
-  },
-  preferences: REPLICATION_PREFERENCES,
+  ...describeSignals({
+    'in-sync': { text: 'replicas', true: 'in sync', false: 'out of sync', better: 'higher' },
+    diverged: { text: 'diverged servers', better: 'lower' },
+    lag: { text: 'lag', better: 'lower' },
+    behind: { text: 'missing data', better: 'lower' },
+    parted: { text: 'diverged data', better: 'lower' },
+    primaries: { text: 'primaries', better: 'one' },
+    primary: { text: 'current primary', better: { bad: ['none'] } },
+    role: { text: 'server role', better: 'depends' },
+    timeline: { text: 'timeline ID', better: 'depends' },
+  }),
   signals: (id, params, topology) =>
     listReplicationSignals(id, params.poll, getServerNodes(params, topology), topology),
   getDiagramSignals: (id, params, topology) =>

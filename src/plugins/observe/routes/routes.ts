@@ -9,6 +9,7 @@ import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { routesChain } from './routes-chain.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** The possible outcomes for a node's packets to a prefix. */
 const ROUTING_OUTCOMES = ['delivered', 'no-route', 'black-hole', 'loop'] as const;
@@ -50,26 +51,16 @@ export const routes: ObserverKind<RoutesParams> = {
   schema,
   example: 'fib: { routes: { prefixes: [10.0.10.0/24] } }',
   title: 'Routes',
-  labels: {
-    complete: { text: 'reachability', true: 'complete', false: 'incomplete' },
-    'black-holes': 'black-holed prefixes',
-    loops: 'looping prefixes',
-    unreachable: 'unreachable prefixes',
-    via: 'next hop',
-    fate: 'forwarding result',
-    changes: 'changes',
-    size: 'table size',
-  },
-  preferences: {
-    complete: 'higher',
-    'black-holes': 'lower',
-    loops: 'lower',
-    unreachable: 'lower',
-    via: { bad: ['none'] },
-    fate: { good: ['delivered'] },
-    changes: 'depends',
-    size: 'depends',
-  },
+  ...describeSignals({
+    complete: { text: 'reachability', true: 'complete', false: 'incomplete', better: 'higher' },
+    'black-holes': { text: 'black-holed prefixes', better: 'lower' },
+    loops: { text: 'looping prefixes', better: 'lower' },
+    unreachable: { text: 'unreachable prefixes', better: 'lower' },
+    via: { text: 'next hop', better: { bad: ['none'] } },
+    fate: { text: 'forwarding result', better: { good: ['delivered'] } },
+    changes: { text: 'changes', better: 'depends' },
+    size: { text: 'table size', better: 'depends' },
+  }),
   signals(id, params, topology) {
     // The number of discovered prefixes is not known before the run.
     const prefixCount = params.prefixes?.length;

@@ -9,6 +9,7 @@ import type { DiagramSignal, DiagramSignalState } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { stpChain } from './stp-chain.ts';
 import { explainHiddenFrames, explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** The values of IFLA_BRPORT_STATE, in numeric order (linux/if_bridge.h). */
 export const PORT_STATES = ['disabled', 'listening', 'learning', 'forwarding', 'blocking'] as const;
@@ -45,30 +46,18 @@ export const stp: ObserverKind<StpParams> = {
   schema,
   example: 'tree: { stp: {} }',
   title: 'STP',
-  labels: {
-    changing: 'ports in transition',
-    'topology-change': { text: 'topology change flag', true: 'set', false: 'clear' },
-    'topology-changes': 'topology changes',
-    tcns: 'change notifications',
-    roots: 'root bridges',
-    root: 'elected root bridge',
-    forwarding: 'forwarding ports',
-    'root-port': 'root port',
-    state: 'port state',
-    role: 'port role',
-  },
-  preferences: {
-    changing: 'lower',
-    'topology-change': 'lower',
-    'topology-changes': 'lower',
-    tcns: 'lower',
-    roots: 'one',
-    root: { bad: ['none', 'several'] },
-    forwarding: 'depends',
-    'root-port': 'depends',
-    state: 'depends',
-    role: 'depends',
-  },
+  ...describeSignals({
+    changing: { text: 'ports in transition', better: 'lower' },
+    'topology-change': { text: 'topology change flag', true: 'set', false: 'clear', better: 'lower' },
+    'topology-changes': { text: 'topology changes', better: 'lower' },
+    tcns: { text: 'change notifications', better: 'lower' },
+    roots: { text: 'root bridges', better: 'one' },
+    root: { text: 'elected root bridge', better: { bad: ['none', 'several'] } },
+    forwarding: { text: 'forwarding ports', better: 'depends' },
+    'root-port': { text: 'root port', better: 'depends' },
+    state: { text: 'port state', better: 'depends' },
+    role: { text: 'port role', better: 'depends' },
+  }),
   signals(id, params, topology) {
     const bridges = getStpBridges(params, topology);
     const ovsBridges = new Set(getOvsBridges(params, topology));

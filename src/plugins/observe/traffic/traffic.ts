@@ -8,6 +8,7 @@ import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
 import { trafficChain } from './traffic-chain.ts';
 import { explainUncapturedEnds, markUnobservable } from '../vendor-nodes.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
   links: nameListParam.describe('links to observe (default: all links)'),
@@ -27,13 +28,12 @@ export const traffic: ObserverKind<TrafficParams> = {
   schema,
   example: 'flood: { traffic: { every: 1s } }',
   title: 'Traffic',
-  labels: {
-    'storm-rate': 'storm frame rate',
-    overflow: 'queue drops',
-    amplification: 'storm amplification',
-    rate: 'frame rate',
-  },
-  preferences: { 'storm-rate': 'lower', overflow: 'lower', amplification: 'lower', rate: 'depends' },
+  ...describeSignals({
+    'storm-rate': { text: 'storm frame rate', better: 'lower' },
+    overflow: { text: 'queue drops', better: 'lower' },
+    amplification: { text: 'storm amplification', better: 'lower' },
+    rate: { text: 'frame rate', better: 'depends' },
+  }),
   signals(id, params, topology) {
     const resolutionNs = params.every;
     const rateSignal = (path: string, about: string): SignalSpec => ({

@@ -8,6 +8,7 @@ import { validateValues } from './validate-values.ts';
 import { valuesChain } from './values-chain.ts';
 import { getValuesDiagramSignals } from './values-diagram.ts';
 import { getValuePath, RESPONDS, valuesSchema, type ValuesParams } from './values-schema.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /** Defines the `values` observer, which reads signals that the scenario declares from any software. */
 export const values: ObserverKind<ValuesParams> = {
@@ -25,9 +26,8 @@ export const values: ObserverKind<ValuesParams> = {
   ].join('\n'),
   selectsNodes: true,
   title: 'Application',
-  labels: { [RESPONDS]: { text: 'response', true: 'responds', false: 'no response' } },
+  ...describeSignals({ [RESPONDS]: { text: 'response', true: 'responds', false: 'no response', better: 'higher' } }),
   getLabels: ({ signals }) => mapValues(signals, ({ about }, name) => toYesNoLabel(about ?? name)),
-  preferences: { [RESPONDS]: 'higher' },
   getPreferences: ({ signals }) => mapValues(signals, getPreference),
   signals: (id, { nodes, signals, poll, log }) =>
     nodes.flatMap((node) => [

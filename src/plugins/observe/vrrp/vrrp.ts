@@ -10,6 +10,7 @@ import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
 import { vrrpChain } from './vrrp-chain.ts';
 import { explainHiddenFrames, explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
+import { describeSignals } from '../describe-signals.ts';
 
 /**
  * The usual advertisement interval. It limits the time resolution, because the end of a router's advertisements shows
@@ -46,26 +47,16 @@ export const vrrp: ObserverKind<VrrpParams> = {
   schema,
   example: 'gw: { vrrp: { group: 51 } }',
   title: 'VRRP',
-  labels: {
-    takeovers: 'takeovers',
-    transitions: 'master transitions',
-    masters: 'masters',
-    claimants: 'advertising routers',
-    master: 'current master',
-    'newest-master': 'newest master',
-    holds: { text: 'role', true: 'master', false: 'not master' },
-    advertising: { text: 'advertisements', true: 'advertising', false: 'silent' },
-  },
-  preferences: {
-    takeovers: 'lower',
-    transitions: 'lower',
-    masters: 'one',
-    claimants: 'one',
-    master: { bad: ['none', 'several'] },
-    'newest-master': { bad: ['none'] },
-    holds: 'depends',
-    advertising: 'depends',
-  },
+  ...describeSignals({
+    takeovers: { text: 'takeovers', better: 'lower' },
+    transitions: { text: 'master transitions', better: 'lower' },
+    masters: { text: 'masters', better: 'one' },
+    claimants: { text: 'advertising routers', better: 'one' },
+    master: { text: 'current master', better: { bad: ['none', 'several'] } },
+    'newest-master': { text: 'newest master', better: { bad: ['none'] } },
+    holds: { text: 'role', true: 'master', false: 'not master', better: 'depends' },
+    advertising: { text: 'advertisements', true: 'advertising', false: 'silent', better: 'depends' },
+  }),
   signals(id, params, topology) {
     const nodes = getVrrpNodes(params, topology);
     const advertSignal = createSignalBuilder(ADVERT_RESOLUTION_NS);

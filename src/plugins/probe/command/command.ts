@@ -2,14 +2,10 @@ import { z } from 'zod';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { commandWordSchema, count } from '../../../input/scenario/units.ts';
 import type { ProbeKind } from '../probe.ts';
-import {
-  REQUEST_SIGNAL_LABELS,
-  REQUEST_SIGNAL_PREFERENCES,
-  requestShape,
-  requestSignals,
-} from '../requests/requests.ts';
 import { regexSchema } from '../requests/regex-schema.ts';
+import { requestShape, requestSignals, REQUEST_SIGNALS } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 const schema = z.strictObject({
   from: z.string().describe('node that runs the program'),
@@ -29,8 +25,7 @@ export const command: ProbeKind<CommandParams> = {
   schema,
   example: 'db: { command: { from: client-a, run: [pg_isready, -h, 10.0.0.5], rate: 1/s } }',
   title: 'Command',
-  labels: REQUEST_SIGNAL_LABELS,
-  preferences: REQUEST_SIGNAL_PREFERENCES,
+  ...describeSignals(REQUEST_SIGNALS),
   signals: (id, params) =>
     requestSignals(id, params, `'${params.run.join(' ')}'`, [
       'timeout',

@@ -12,15 +12,11 @@ import {
   getFlowDisplay,
 } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
-import {
-  REQUEST_SIGNAL_LABELS,
-  REQUEST_SIGNAL_PREFERENCES,
-  requestShape,
-  requestSignals,
-} from '../requests/requests.ts';
+import { requestShape, requestSignals, REQUEST_SIGNALS } from '../requests/requests.ts';
 import { dnsChain } from './dns-chain.ts';
 import type { TextFormat } from '../../../input/scenario/expression/scope.ts';
 import { suggestName } from '../../../base/text/suggest-name.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 /** All clients may query at the same time, and a server's socket buffers about 250 queries by default. */
 const MAX_CLIENTS = 200;
@@ -68,13 +64,12 @@ export const dns: ProbeKind<DnsProbeParams> = {
   schema,
   example: 'browsers: { dns: { from: client-a, to: server, name: www.example.com, clients: 100 } }',
   title: 'DNS',
-  labels: {
-    ...REQUEST_SIGNAL_LABELS,
-    answer: 'resolved address',
-    moved: 'clients that moved',
-    share: 'share of the clients',
-  },
-  preferences: { ...REQUEST_SIGNAL_PREFERENCES, answer: { bad: ['none'] }, moved: 'depends' },
+  ...describeSignals({
+    ...REQUEST_SIGNALS,
+    answer: { text: 'resolved address', better: { bad: ['none'] } },
+    moved: { text: 'clients that moved', better: 'depends' },
+    share: { text: 'share of the clients', better: 'depends' },
+  }),
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);
     const ratioSpec = { valueType: 'ratio', unit: '%', resolutionNs } as const;

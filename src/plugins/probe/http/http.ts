@@ -8,16 +8,11 @@ import {
   getFlowDisplay,
 } from '../endpoints.ts';
 import type { ProbeKind } from '../probe.ts';
-import {
-  REQUEST_SIGNAL_LABELS,
-  REQUEST_SIGNAL_PREFERENCES,
-  requestShape,
-  requestSignals,
-  sessionSchema,
-} from '../requests/requests.ts';
 import { regexSchema } from '../requests/regex-schema.ts';
+import { requestShape, requestSignals, sessionSchema, REQUEST_SIGNALS } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
 import { getDefaultHttpPort, httpRequestShape, validateHttpRequest } from './http-request.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 const schema = z.strictObject({
   ...endpointsShape,
@@ -43,8 +38,7 @@ export const http: ProbeKind<HttpParams> = {
   schema,
   example: 'web: { http: { from: client-a, to: server, path: /health, rate: 10/s } }',
   title: 'HTTP',
-  labels: REQUEST_SIGNAL_LABELS,
-  preferences: REQUEST_SIGNAL_PREFERENCES,
+  ...describeSignals(REQUEST_SIGNALS),
   signals: (id, params) => requestSignals(id, params, `${params.method ?? 'GET'} ${params.path} on ${params.to}`),
   getDiagramSignals: getFlowDisplay,
   validate(params, topology) {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DEFAULT_PACKET_BYTES, PACKET_SIGNAL_LABELS, PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
+import { DEFAULT_PACKET_BYTES, PACKET_SIGNALS } from '../packets/packets.ts';
 import {
   getReceiverDisplay,
   receiverSignals,
@@ -10,6 +10,7 @@ import {
 import type { ProbeKind } from '../probe.ts';
 import { isAddress, isGroupAddress } from '../endpoints.ts';
 import { listNodeNames } from '../../observe/topology-queries.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 export type IcmpParams = ReceiversParams;
 
@@ -23,15 +24,14 @@ export const icmp: ProbeKind<IcmpParams> = {
   selectsReceivers: true,
   example: 'ping: { icmp: { from: client-a, to: server, rate: 100/s } }',
   title: 'Ping',
-  labels: {
-    ...PACKET_SIGNAL_LABELS,
-    answered: { text: 'replies', true: 'reply', false: 'no reply' },
-    rtt: 'round-trip time',
-    'rtt-max': 'maximum round-trip time',
-    duplicates: 'duplicates',
-    hit: 'flows hit',
-  },
-  preferences: { ...PACKET_SIGNAL_PREFERENCES, rtt: 'lower', 'rtt-max': 'lower', duplicates: 'lower', hit: 'lower' },
+  ...describeSignals({
+    ...PACKET_SIGNALS,
+    answered: { text: 'replies', true: 'reply', false: 'no reply', better: 'higher' },
+    rtt: { text: 'round-trip time', better: 'lower' },
+    'rtt-max': { text: 'maximum round-trip time', better: 'lower' },
+    duplicates: { text: 'duplicates', better: 'lower' },
+    hit: { text: 'flows hit', better: 'lower' },
+  }),
   signals: (id, params) => receiverSignals(id, params, 'rtt', 'round-trip time'),
   getDiagramSignals: getReceiverDisplay,
   validate: validateReceivers,

@@ -17,8 +17,9 @@ import type { ProbeKind } from '../probe.ts';
 import { responseSignals, requestShape } from '../requests/requests.ts';
 import { storeSchema } from './custom/custom-store.ts';
 import { ledgerChain } from './ledger-chain.ts';
-import { PACKET_SIGNAL_LABELS, PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
+import { PACKET_SIGNALS } from '../packets/packets.ts';
 import { findLedgerOrigin } from './ledger-origin.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 /** The parameters of a `ledger` probe. A member is one server of the database. Durations are in nanoseconds. */
 export type LedgerParams = Readonly<z.output<typeof ledgerSchema>>;
@@ -109,40 +110,24 @@ export const ledger: ProbeKind<LedgerParams> = {
   schema: ledgerSchema,
   example: 'orders: { ledger: { store: etcd, from: client-a, to: server, rate: 10/s } }',
   title: 'Database',
-  labels: {
-    ...PACKET_SIGNAL_LABELS,
-    loss: 'failed requests',
-    latency: 'response time',
-    'latency-max': 'maximum response time',
-    answered: { text: 'requests', true: 'acknowledged', false: 'not acknowledged' },
-    writes: 'write rate',
-    acked: 'acknowledged writes',
-    linearizable: { text: 'consistency', true: 'linearizable', false: 'not linearizable' },
-    outage: 'write outage',
-    lost: 'lost writes',
-    'lost-span': 'period of lost writes',
-    duplicated: 'duplicated writes',
-    reordered: 'reordered writes',
-    stale: 'stale reads',
-    told: 'request result',
-    recovered: 'writes stored without ack',
-  },
-  preferences: {
-    ...PACKET_SIGNAL_PREFERENCES,
-    writes: 'higher',
-    acked: 'higher',
-    linearizable: 'higher',
-    latency: 'lower',
-    'latency-max': 'lower',
-    outage: 'lower',
-    lost: 'lower',
-    'lost-span': 'lower',
-    duplicated: 'lower',
-    reordered: 'lower',
-    stale: 'lower',
-    told: { good: ['acked'] },
-    recovered: 'depends',
-  },
+  ...describeSignals({
+    ...PACKET_SIGNALS,
+    answered: { text: 'requests', true: 'acknowledged', false: 'not acknowledged', better: 'higher' },
+    loss: { text: 'failed requests', better: 'lower' },
+    writes: { text: 'write rate', better: 'higher' },
+    acked: { text: 'acknowledged writes', better: 'higher' },
+    linearizable: { text: 'consistency', true: 'linearizable', false: 'not linearizable', better: 'higher' },
+    latency: { text: 'response time', better: 'lower' },
+    'latency-max': { text: 'maximum response time', better: 'lower' },
+    outage: { text: 'write outage', better: 'lower' },
+    lost: { text: 'lost writes', better: 'lower' },
+    'lost-span': { text: 'period of lost writes', better: 'lower' },
+    duplicated: { text: 'duplicated writes', better: 'lower' },
+    reordered: { text: 'reordered writes', better: 'lower' },
+    stale: { text: 'stale reads', better: 'lower' },
+    told: { text: 'request result', better: { good: ['acked'] } },
+    recovered: { text: 'writes stored without ack', better: 'depends' },
+  }),
   signals: ledgerSignals,
   getDiagramSignals: getClientDisplays,
   validate: (params, topology) =>

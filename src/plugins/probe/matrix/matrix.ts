@@ -17,6 +17,7 @@ import {
 import type { ProbeKind, ReachSignal } from '../probe.ts';
 import { createCutFormat } from './cut-format.ts';
 import { matrixChain } from './matrix-chain.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 /** Enough for a full mesh of 32 nodes. Each pair uses two of the engine's 4096 file descriptors. */
 const MAX_PAIRS = 1000;
@@ -87,14 +88,13 @@ export const matrix: ProbeKind<MatrixParams> = {
   schema,
   example: 'mesh: { matrix: { from: [client-a, fw-a, server], rate: 2/s } }',
   title: 'Reachability',
-  labels: {
-    ok: { text: 'all pairs', true: 'all reachable', false: 'not all reachable' },
-    reaches: { text: 'one pair', true: 'reachable', false: 'unreachable' },
-    unreachable: 'unreachable pairs',
-    cut: 'partition',
-    hit: 'flows hit',
-  },
-  preferences: { ok: 'higher', reaches: 'higher', unreachable: 'lower', hit: 'lower', cut: { good: ['none'] } },
+  ...describeSignals({
+    ok: { text: 'all pairs', true: 'all reachable', false: 'not all reachable', better: 'higher' },
+    reaches: { text: 'one pair', true: 'reachable', false: 'unreachable', better: 'higher' },
+    unreachable: { text: 'unreachable pairs', better: 'lower' },
+    hit: { text: 'flows hit', better: 'lower' },
+    cut: { text: 'partition', better: { good: ['none'] } },
+  }),
   signals(id, params) {
     const signal = createSignalBuilder(Math.ceil(NS_PER_S / params.rate));
     const pairs = listMatrixPairs(id, params);

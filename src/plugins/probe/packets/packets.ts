@@ -1,11 +1,10 @@
 import { z } from 'zod';
 import type { Topology } from '../../../model/topology/topology.ts';
-import type { SignalLabels } from '../../observe/signal-label.ts';
-import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import type { ParamRejection } from '../../../input/scenario/rejection.ts';
 import { NS_PER_S, duration, rate, size, formatSize } from '../../../input/scenario/units.ts';
 import { endpointsShape, getRequestedFamily, validateEndpoints } from '../endpoints.ts';
+import type { SignalDescriptions } from '../../observe/describe-signals.ts';
 
 /** The IP header, the ICMP or UDP header (8 bytes) and the sequence number (4 bytes). */
 export const MIN_PACKET_BYTES = { ipv4: 32, ipv6: 52 } as const;
@@ -102,11 +101,9 @@ export function validatePacketParams(
   return { message, path: ['size'] };
 }
 
-/** Whether higher or lower is better, for the signals that packet probes and request probes share. */
-export const PACKET_SIGNAL_PREFERENCES: SignalPreferences = { ok: 'higher', answered: 'higher', loss: 'lower' };
-
-export const PACKET_SIGNAL_LABELS: SignalLabels = {
-  ok: { text: 'status', true: 'up', false: 'down' },
-  answered: { text: 'packets', true: 'delivered', false: 'lost' },
-  loss: 'packet loss',
+/** The signals that packet probes and request probes share. */
+export const PACKET_SIGNALS: SignalDescriptions = {
+  ok: { text: 'status', true: 'up', false: 'down', better: 'higher' },
+  answered: { text: 'packets', true: 'delivered', false: 'lost', better: 'higher' },
+  loss: { text: 'packet loss', better: 'lower' },
 };

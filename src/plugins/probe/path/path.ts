@@ -6,11 +6,12 @@ import { instancePath } from '../../observe/signal-path.ts';
 import { NS_PER_S, rate } from '../../../input/scenario/units.ts';
 import { createSignalBuilder } from '../../observe/signal-builder.ts';
 import { endpointsShape, getFlowDisplay, validateEndpoints } from '../endpoints.ts';
-import { PACKET_SIGNAL_LABELS, PACKET_SIGNAL_PREFERENCES, packetSignals } from '../packets/packets.ts';
+import { packetSignals, PACKET_SIGNALS } from '../packets/packets.ts';
 import type { ProbeKind } from '../probe.ts';
 import { udp, udpShape, type UdpParams } from '../udp/udp.ts';
 import { pathChain } from './path-chain.ts';
 import { createPathFormat } from './path-format.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 export interface PathParams extends Omit<UdpParams, 'to' | 'size' | 'fragment' | 'flows'> {
   /** If there are several nodes, each one holds `address` or may take it over. */
@@ -54,24 +55,15 @@ export const path: ProbeKind<PathParams> = {
   }),
   example: 'flow: { path: { from: client-a, to: server, rate: 100/s } }',
   title: 'Path',
-  labels: {
-    ...PACKET_SIGNAL_LABELS,
-    delay: 'one-way delay',
-    'delay-max': 'maximum one-way delay',
-    hops: 'hops',
-    detour: 'extra hops',
-    looping: { text: 'forwarding loop', true: 'loop', false: 'no loop' },
-    way: 'links crossed',
-  },
-  preferences: {
-    ...PACKET_SIGNAL_PREFERENCES,
-    delay: 'lower',
-    'delay-max': 'lower',
-    hops: 'lower',
-    detour: 'lower',
-    looping: 'lower',
-    way: 'depends',
-  },
+  ...describeSignals({
+    ...PACKET_SIGNALS,
+    delay: { text: 'one-way delay', better: 'lower' },
+    'delay-max': { text: 'maximum one-way delay', better: 'lower' },
+    hops: { text: 'hops', better: 'lower' },
+    detour: { text: 'extra hops', better: 'lower' },
+    looping: { text: 'forwarding loop', true: 'loop', false: 'no loop', better: 'lower' },
+    way: { text: 'links crossed', better: 'depends' },
+  }),
   signals(id, params, topology) {
     const receivers = getReceivers(params);
     const signal = createSignalBuilder(Math.ceil(NS_PER_S / params.rate));

@@ -11,15 +11,10 @@ import { getAnnouncedPrefixes } from '../../../model/service/daemons/bird-announ
 import type { Topology } from '../../../model/topology/topology.ts';
 import { validateNodeNames } from '../../observe/topology-queries.ts';
 import { validateEndpoints, type ProbeEndpoints } from '../endpoints.ts';
-import {
-  MAX_PACKETS_PER_S,
-  PACKET_SIGNAL_LABELS,
-  PACKET_SIGNAL_PREFERENCES,
-  packetProbeShape,
-  trackerSignals,
-} from '../packets/packets.ts';
+import { MAX_PACKETS_PER_S, packetProbeShape, trackerSignals, PACKET_SIGNALS } from '../packets/packets.ts';
 import { isVendor } from '../../observe/vendor-nodes.ts';
 import type { ProbeKind } from '../probe.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 const schema = z.strictObject({
   from: packetProbeShape.from,
@@ -48,15 +43,14 @@ export const prefixes: ProbeKind<PrefixesParams> = {
   schema,
   example: 'table: { prefixes: { from: client-a, count: 1000, first: 10.128.0.0/24 } }',
   title: 'Prefixes',
-  labels: {
-    ...PACKET_SIGNAL_LABELS,
-    answered: { text: 'all prefixes', true: 'all reachable', false: 'not all reachable' },
-    loss: 'samples with an unreachable prefix',
-    unreachable: 'unreachable prefixes',
-    rtt: 'round-trip time',
-    'rtt-max': 'maximum round-trip time',
-  },
-  preferences: { ...PACKET_SIGNAL_PREFERENCES, unreachable: 'lower', rtt: 'lower', 'rtt-max': 'lower' },
+  ...describeSignals({
+    ...PACKET_SIGNALS,
+    answered: { text: 'all prefixes', true: 'all reachable', false: 'not all reachable', better: 'higher' },
+    loss: { text: 'samples with an unreachable prefix', better: 'lower' },
+    unreachable: { text: 'unreachable prefixes', better: 'lower' },
+    rtt: { text: 'round-trip time', better: 'lower' },
+    'rtt-max': { text: 'maximum round-trip time', better: 'lower' },
+  }),
   signals: (id, params) => [
     ...trackerSignals(id, params.rate, {
       ok: "the share of samples with an unreachable prefix is within the limit set by 'ok'",

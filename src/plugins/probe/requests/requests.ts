@@ -1,16 +1,10 @@
 import { z } from 'zod';
-import type { SignalLabels } from '../../observe/signal-label.ts';
-import type { SignalPreferences } from '../../observe/signal-preference.ts';
 import type { SignalSpec } from '../../observe/observer.ts';
 import { duration, NS_PER_S, rate } from '../../../input/scenario/units.ts';
 import { createSignalBuilder } from '../../observe/signal-builder.ts';
-import {
-  PACKET_SIGNAL_LABELS,
-  PACKET_SIGNAL_PREFERENCES,
-  trackerSignals,
-  type TrackerSignalDescriptions,
-} from '../packets/packets.ts';
+import { trackerSignals, type TrackerSignalDescriptions, PACKET_SIGNALS } from '../packets/packets.ts';
 import { FAILURE_PROBLEMS, INCONCLUSIVE_PROBLEMS, TLS_PROBLEMS, type RequestProblem } from './failure.ts';
+import type { SignalDescriptions } from '../../observe/describe-signals.ts';
 
 /** The parameters of the probes that send requests: `command`, `dns`, `http`, `ledger` and `tcp`. */
 export interface RequestParams {
@@ -111,23 +105,15 @@ export const sessionSchema: z.ZodType<boolean> = z
   .default(false)
   .describe('send all requests over one long-lived connection (default: a new connection for each request)');
 
-/** Which values are better, for the signals that all request probes share. */
-export const REQUEST_SIGNAL_PREFERENCES: SignalPreferences = {
-  ...PACKET_SIGNAL_PREFERENCES,
-  latency: 'lower',
-  'latency-max': 'lower',
-  failed: 'lower',
-  problem: { good: ['none'] },
-};
-
-export const REQUEST_SIGNAL_LABELS: SignalLabels = {
-  ...PACKET_SIGNAL_LABELS,
-  answered: { text: 'requests', true: 'succeeded', false: 'failed or waited' },
-  loss: 'failure rate',
-  latency: 'response time',
-  'latency-max': 'maximum response time',
-  failed: 'failed requests',
-  problem: 'error',
-  session: 'connection',
-  lost: 'lost connections',
+/** The signals that all request probes share. */
+export const REQUEST_SIGNALS: SignalDescriptions = {
+  ...PACKET_SIGNALS,
+  answered: { text: 'requests', true: 'succeeded', false: 'failed or waited', better: 'higher' },
+  loss: { text: 'failure rate', better: 'lower' },
+  latency: { text: 'response time', better: 'lower' },
+  'latency-max': { text: 'maximum response time', better: 'lower' },
+  failed: { text: 'failed requests', better: 'lower' },
+  problem: { text: 'error', better: { good: ['none'] } },
+  session: { text: 'connection', better: 'depends' },
+  lost: { text: 'lost connections', better: 'depends' },
 };

@@ -10,15 +10,10 @@ import {
 } from '../endpoints.ts';
 import { flowsSchema, validateTotalRate, withFlowSignals } from '../flows/flows.ts';
 import type { ProbeKind } from '../probe.ts';
-import {
-  REQUEST_SIGNAL_LABELS,
-  REQUEST_SIGNAL_PREFERENCES,
-  requestShape,
-  requestSignals,
-  sessionSchema,
-} from '../requests/requests.ts';
 import { regexSchema } from '../requests/regex-schema.ts';
+import { requestShape, requestSignals, sessionSchema, REQUEST_SIGNALS } from '../requests/requests.ts';
 import { requestsChain } from '../requests/requests-chain.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 /** The limit for all flows together. */
 const MAX_REQUESTS_PER_S = 5000;
@@ -46,8 +41,12 @@ export const tcp: ProbeKind<TcpParams> = {
   schema,
   example: 'ssh: { tcp: { from: client-a, to: server, session: true, rate: 10/s } }',
   title: 'TCP',
-  labels: { ...REQUEST_SIGNAL_LABELS, hit: 'flows hit' },
-  preferences: { ...REQUEST_SIGNAL_PREFERENCES, lost: 'lower', hit: 'lower', session: { good: ['open'] } },
+  ...describeSignals({
+    ...REQUEST_SIGNALS,
+    lost: { text: 'lost connections', better: 'lower' },
+    hit: { text: 'flows hit', better: 'lower' },
+    session: { text: 'connection', better: { good: ['open'] } },
+  }),
   signals(id, params) {
     const port = params.port === undefined ? '' : ` port ${params.port}`;
     return withFlowSignals(id, params, requestSignals(id, params, `connections to ${params.to}${port}`));

@@ -3,9 +3,10 @@ import type { ParamRejection } from '../../../input/scenario/rejection.ts';
 import { formatSize } from '../../../input/scenario/units.ts';
 import { getIpFamily } from '../../../base/net/ip-address.ts';
 import { isAddress, isGroupAddress, portSchema } from '../endpoints.ts';
-import { MIN_PACKET_BYTES, PACKET_SIGNAL_LABELS, PACKET_SIGNAL_PREFERENCES } from '../packets/packets.ts';
+import { MIN_PACKET_BYTES, PACKET_SIGNALS } from '../packets/packets.ts';
 import { getReceiverDisplay, receiverSignals, receiversShape, validateReceivers } from '../packets/receivers.ts';
 import type { ProbeKind } from '../probe.ts';
+import { describeSignals } from '../../observe/describe-signals.ts';
 
 /** Packets to a group have a tag, because other probes and programs can send to the same group and port. */
 export const TAG_BYTES = 4;
@@ -34,20 +35,13 @@ export const udp: ProbeKind<UdpParams> = {
   selectsReceivers: true,
   example: 'users-a: { udp: { from: client-a, to: server, rate: 100/s } }',
   title: 'UDP',
-  labels: {
-    ...PACKET_SIGNAL_LABELS,
-    delay: 'one-way delay',
-    'delay-max': 'maximum one-way delay',
-    duplicates: 'duplicates',
-    hit: 'flows hit',
-  },
-  preferences: {
-    ...PACKET_SIGNAL_PREFERENCES,
-    delay: 'lower',
-    'delay-max': 'lower',
-    duplicates: 'lower',
-    hit: 'lower',
-  },
+  ...describeSignals({
+    ...PACKET_SIGNALS,
+    delay: { text: 'one-way delay', better: 'lower' },
+    'delay-max': { text: 'maximum one-way delay', better: 'lower' },
+    duplicates: { text: 'duplicates', better: 'lower' },
+    hit: { text: 'flows hit', better: 'lower' },
+  }),
   signals: (id, params) => receiverSignals(id, params, 'delay', 'one-way delay'),
   getDiagramSignals: getReceiverDisplay,
   validate(params, topology) {
