@@ -1,10 +1,11 @@
 import type { SignalValue } from '../../model/signal/expression.ts';
 import type { DaemonResponse } from './clients/daemon-session.ts';
-import { withMonotonicTime, type SetSignal } from './observations.ts';
+import { withMonotonicTime, type SetSignal, type AddressObservation, type LinkObservation } from './observations.ts';
 import { SessionTally, type TotalSignalNames } from './session-tally.ts';
 import { instancePath, splitSignalPath } from './signal-path.ts';
 import type { RouterPair } from './topology-queries.ts';
 import type { ReportUnknown } from './unknown-reasons.ts';
+import type { PeerResolver } from './peer-resolver.ts';
 
 /** One end of a session or adjacency, in a form that is independent of the daemon. */
 export interface RoutingSession {
@@ -38,6 +39,8 @@ export interface SessionProtocol<Row extends RoutingSession> {
   readonly name: string;
   readonly nodes: readonly string[];
   readonly pairs: readonly RouterPair[];
+  /** Receives the link and address reports. */
+  readonly peers: PeerResolver;
   /** The states in order. The first is the state of a missing session, and the last is the up state. */
   readonly states: readonly Row['state'][];
   /** The names of the two lab-wide signals: the number of sessions that are up, and whether all sessions are up. */
@@ -137,6 +140,14 @@ export class SessionReducer<Row extends RoutingSession> {
         flaps: new Map(),
       });
     }
+  }
+
+  onLink(report: LinkObservation): void {
+    this.#protocol.peers.onLink(report);
+  }
+
+  onAddress(report: AddressObservation): void {
+    this.#protocol.peers.onAddress(report);
   }
 
   /**

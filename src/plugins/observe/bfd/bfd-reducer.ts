@@ -3,7 +3,7 @@ import { getIpFamily } from '../../../base/net/ip-address.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
 import { getRouterNodes } from '../clients/router-nodes.ts';
 import { getSessionPairs, PeerResolver } from '../peer-resolver.ts';
-import type { AddressObservation, LinkObservation, SetSignal } from '../observations.ts';
+import type { SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
 import { BFD_STATES, type BfdParams, type BfdState, type BfdDiagnostic } from './bfd.ts';
@@ -35,8 +35,6 @@ function getDiagnostic(drop: SessionDrop<BfdSession> | undefined): BfdDiagnostic
 
 /** Turns the daemons' session tables and the address reports into the signals of the `bfd` observer. */
 export class BfdReducer extends SessionReducer<BfdSession> {
-  readonly #peers: PeerResolver;
-
   constructor(id: string, params: BfdParams, topology: Topology, set: SetSignal, reportUnknown?: ReportUnknown) {
     const peers = new PeerResolver(topology);
     super(
@@ -45,6 +43,7 @@ export class BfdReducer extends SessionReducer<BfdSession> {
         name: 'BFD',
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getSessionPairs(params, topology),
+        peers,
         states: BFD_STATES,
         totalSignalNames: { count: 'sessions', allUp: 'up' },
         listsConfiguredSessions: false,
@@ -61,14 +60,5 @@ export class BfdReducer extends SessionReducer<BfdSession> {
       set,
       reportUnknown,
     );
-    this.#peers = peers;
-  }
-
-  onLink(report: LinkObservation): void {
-    this.#peers.onLink(report);
-  }
-
-  onAddress(report: AddressObservation): void {
-    this.#peers.onAddress(report);
   }
 }

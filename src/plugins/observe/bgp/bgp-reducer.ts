@@ -3,7 +3,7 @@ import type { Topology } from '../../../model/topology/topology.ts';
 import { hasResponseData, type DaemonResponse } from '../clients/daemon-session.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
 import { getSessionPairs, PeerResolver, type NeighborRef } from '../peer-resolver.ts';
-import { withMonotonicTime, type AddressObservation, type LinkObservation, type SetSignal } from '../observations.ts';
+import { withMonotonicTime, type SetSignal } from '../observations.ts';
 import { SessionReducer, type SessionDrop, type RoutingSession } from '../session-reducer.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
 import { listNodeNames } from '../topology-queries.ts';
@@ -68,6 +68,7 @@ export class BgpReducer extends SessionReducer<BgpSession> {
         name: 'BGP',
         nodes: getRouterNodes(params.nodes, topology),
         pairs: getSessionPairs(params, topology),
+        peers,
         states: BGP_STATES,
         totalSignalNames: { count: 'sessions', allUp: 'established' },
         listsConfiguredSessions: true,
@@ -88,14 +89,6 @@ export class BgpReducer extends SessionReducer<BgpSession> {
     this.#setSignal = withMonotonicTime(set);
     this.#peers = peers;
     this.#reportUnknown = reportUnknown;
-  }
-
-  onLink(report: LinkObservation): void {
-    this.#peers.onLink(report);
-  }
-
-  onAddress(report: AddressObservation): void {
-    this.#peers.onAddress(report);
   }
 
   /** Handles a router's route to the prefix in the `prefix` parameter. */

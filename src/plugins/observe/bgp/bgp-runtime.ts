@@ -8,8 +8,7 @@ import { listListeningSockets } from '../clients/listening-sockets-runtime.ts';
 import { startPolling } from '../clients/polling-runtime.ts';
 import { getRouterNodes, runsBird } from '../clients/router-nodes.ts';
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
-import { SilenceFiller } from '../clients/silence-filler.ts';
-import { UnknownReasons, UnsupportedStateError } from '../unknown-reasons.ts';
+import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { BgpReducer } from './bgp-reducer.ts';
 import type { BgpRoute, BgpRouteTarget } from './bgp-route.ts';
@@ -20,16 +19,13 @@ import { FrrRouteReader } from './frr-route.ts';
 
 /** Starts the `bgp` observer. It follows the BGP sessions, and polls the best path if the scenario sets `prefix`. */
 export const startBgp: StartWatch<BgpParams> = (params, context) => {
-  const { topology } = context.lab;
   const { prefix, poll: pollNs } = params;
-  const unknownReasons = new UnknownReasons(context);
-  const silences = new SilenceFiller(context.set);
-  const reducer = new BgpReducer(context.id, params, topology, silences.set, unknownReasons.report);
-  const nodes = getRouterNodes(params.nodes, topology);
+  const nodes = getRouterNodes(params.nodes, context.lab.topology);
   const sessionWatch = subscribeToRouters(
-    { nodes, params, dialect: frrBgpDialect, reducer, silences, unknownReasons, hasPolledSignals: true },
+    { nodes, params, dialect: frrBgpDialect, Reducer: BgpReducer, hasPolledSignals: true },
     context,
   );
+  const { reducer, unknownReasons } = sessionWatch;
   const routeWatch =
     prefix === undefined
       ? undefined

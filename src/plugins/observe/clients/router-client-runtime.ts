@@ -10,11 +10,11 @@ import type { RunEventBody } from '../../../model/events/events.ts';
 import { frrBfdDialect } from '../bfd/frr-bfd.ts';
 import { frrBgpDialect } from '../bgp/frr-bgp.ts';
 import { frrIsisDialect } from '../isis/frr-isis.ts';
-import type { LinkObservation, AddressObservation } from '../observations.ts';
+import type { LinkObservation, AddressObservation, SetSignal } from '../observations.ts';
 import { ROUTING_RESOLUTION_NS } from '../time-resolution.ts';
 import { frrOspf6Dialect, frrOspfDialect } from '../ospf/frr-ospf.ts';
 import { DEFAULT_POLL_NS } from '../parameters.ts';
-import type { ReportUnknown, UnknownReasons } from '../unknown-reasons.ts';
+import { UnknownReasons, type ReportUnknown } from '../unknown-reasons.ts';
 import type { Watch, WatchContext } from '../watch.ts';
 import { AbsentProtocolDetector } from './absent-protocol.ts';
 import { BirdMonitor } from './bird/bird-monitor-runtime.ts';
@@ -29,9 +29,10 @@ import { listListeningSockets } from './listening-sockets-runtime.ts';
 import type { ResponseReducer } from './polling-runtime.ts';
 import { QueryWatch } from './query-watch.ts';
 import { runsBird } from './router-nodes.ts';
-import type { SilenceFiller } from './silence-filler.ts';
+import { SilenceFiller } from './silence-filler.ts';
 import { toNodePath } from '../../../base/linux/fs/node-path.ts';
 import type { RoutingProtocol } from '../../../model/events/routing-protocols.ts';
+import type { Topology } from '../../../model/topology/topology.ts';
 
 interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   /** Called before a table if changes may have been missed since the node's last one. */
@@ -39,7 +40,7 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
   /** Called for a node that runs the protocol but is not observed. */
   onUnobserved(node: string, tNs: number): void;
   onLink(report: LinkObservation): void;
-  onAddress?(report: AddressObservation): void;
+  onAddress(report: AddressObservation): void;
   /** Called when the lab is ready. */
   resetFlaps?(tNs: number): void;
   /** Returns readable reasons why not all neighbors are up. */
@@ -48,16 +49,13 @@ interface NeighborTableReducer<Row> extends ResponseReducer<readonly Row[]> {
 }
 
 /** An observer's request for the neighbor tables of one routing protocol. */
-export interface RouterSubscription<Row extends NeighborRow> {
+export interface RouterSubscription<Row extends NeighborRow, Params, Reducer> {
   readonly nodes: readonly string[];
   /** The observer's parameters. If they do not list `nodes`, every router in the lab should be observed. */
-  readonly params: { readonly nodes?: readonly string[] | undefined; readonly poll: number };
+  readonly params: Params & { readonly nodes?: readonly string[] | undefined; readonly poll: number };
   readonly dialect: FrrDialect<Row>;
   /** Receives the whole table at each change, with the daemon's timestamp as `sinceNs`, and again at each poll. */
-  readonly reducer: NeighborTableReducer<Row>;
-  /** The reducer must set its signals through it. */
-  readonly silences: SilenceFiller;
-  readonly unknownReasons: UnknownReasons;
+  readonly Reducer: new (id: string, params: Params, lab: Topology, set: SetSignal, report: ReportUnknown) => Reducer;
   /** Set if a signal can change without a log line, as the number of prefixes does. */
   readonly hasPolledSignals?: true;
 }
@@ -76,11 +74,13 @@ export function monitorRouters(nodes: readonly string[], context: WatchContext):
  * Monitors these nodes, and feeds the neighbor table of one FRR daemon to a reducer. For BIRD, it uses the table of the
  * same protocol. The reducer also receives the link and address reports.
  */
-export function subscribeToRouters<Row extends NeighborRow>(
-  subscription: RouterSubscription<Row>,
+export function subscribeToRouters<Row extends NeighborRow, Params, Reducer extends NeighborTableReducer<Row>>(
+  { nodes, params, dialect, Reducer, hasPolledSignals }: RouterSubscription<Row, Params, Reducer>,
   context: WatchContext,
-): Watch {
-  const { nodes, params, dialect, reducer, silences, unknownReasons } = subscription;
+): Watch & { readonly reducer: Reducer; readonly unknownReasons: UnknownReasons } {
+  const unknownReasons = new UnknownReasons(context);
+  const silences = new SilenceFiller(context.set);
+  const reducer = new Reducer(context.id, params, context.lab.topology, silences.set, unknownReasons.report);
   const listener: RouterTableListener = {
     protocol: dialect.protocol,
     pollNs: params.poll,
@@ -93,15 +93,17 @@ export function subscribeToRouters<Row extends NeighborRow>(
     lacksLog: false,
   };
   if (reducer.resetFlaps !== undefined) context.beforeTimeline(() => reducer.resetFlaps?.(context.linkNamespace.now()));
-  if (params.nodes === undefined) context.beforeTimeline(() => reportUnobservedRouters(subscription, context));
+  if (params.nodes === undefined) context.beforeTimeline(() => reportUnobservedRouters(nodes, dialect, listener));
   for (const node of nodes) getClient(context).subscribe(node, dialect.daemon, listener);
   if (nodes.some((node) => runsBird(context.lab.node(node).topology))) {
     context.limitResolution(BIRD_RESOLUTION_NS);
   }
   const monitor = monitorRouters(nodes, context);
   return {
+    reducer,
+    unknownReasons,
     intervalNs: params.poll,
-    seesEveryChange: () => subscription.hasPolledSignals !== true && !listener.lacksLog,
+    seesEveryChange: () => hasPolledSignals !== true && !listener.lacksLog,
     poll: () => getClient(context).pollNow(),
     async stop() {
       await monitor.stop();
@@ -109,7 +111,7 @@ export function subscribeToRouters<Row extends NeighborRow>(
       if (message !== undefined) context.emit(context.linkNamespace.now(), { type: 'notice', message });
     },
     onReport(report) {
-      if (report.type === 'address') reducer.onAddress?.(report);
+      if (report.type === 'address') reducer.onAddress(report);
       else if (report.type === 'link') reducer.onLink(report);
     },
     explain: () => [...unknownReasons.all, ...reducer.describeMissing()],
@@ -121,17 +123,15 @@ export function subscribeToRouters<Row extends NeighborRow>(
  * Reports routers that are not observed. The lab file does not show every router, because a pulled image can include
  * daemons and their configuration.
  */
-function reportUnobservedRouters<Row extends NeighborRow>(
-  { nodes, dialect, reducer, unknownReasons }: RouterSubscription<Row>,
-  { lab, linkNamespace }: WatchContext,
-): void {
+function reportUnobservedRouters(nodes: readonly string[], dialect: FrrDialect, listener: RouterTableListener): void {
+  const { lab, linkNamespace } = listener.context;
   for (const { name, vendor } of lab.topology.nodes) {
     // The plan has already accounted for vendor nodes.
     if (nodes.includes(name) || vendor !== undefined) continue;
     const speaker = findProtocolSpeaker(listListeningSockets(lab.node(name)), dialect);
     if (speaker === undefined) continue;
-    reducer.onUnobserved(name, linkNamespace.now());
-    unknownReasons.report(
+    listener.reducer.onUnobserved(name, linkNamespace.now());
+    listener.reportUnknown(
       `unwatched ${name}`,
       `${name} runs ${speaker} but is not observed. Bind its configuration, or list the other routers in \`nodes\``,
     );

@@ -19,8 +19,6 @@ export interface IsisAdjacency extends RoutingSession {
 
 /** Turns the daemons' adjacency tables and the link reports into the signals of the `isis` observer. */
 export class IsisReducer extends SessionReducer<IsisAdjacency> {
-  readonly #peers: PeerResolver;
-
   constructor(id: string, params: IsisParams, topology: Topology, set: SetSignal, reportUnknown?: ReportUnknown) {
     const nodes = getFrrNodes(params.nodes, topology);
     const peers = new PeerResolver(topology);
@@ -30,6 +28,7 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
         name: 'IS-IS',
         nodes,
         pairs: findConnectedPairs(nodes, topology),
+        peers,
         states: ADJACENCY_STATES,
         totalSignalNames: { count: 'neighbors', allUp: 'up' },
         listsConfiguredSessions: false,
@@ -47,11 +46,10 @@ export class IsisReducer extends SessionReducer<IsisAdjacency> {
       set,
       reportUnknown,
     );
-    this.#peers = peers;
   }
 
-  onLink(link: LinkObservation): void {
-    this.#peers.onLink(link);
-    this.#peers.onAddress({ ...link, address: link.mac, present: !link.gone });
+  override onLink(link: LinkObservation): void {
+    super.onLink(link);
+    this.onAddress({ ...link, address: link.mac, present: !link.gone });
   }
 }

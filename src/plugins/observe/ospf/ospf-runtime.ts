@@ -1,6 +1,4 @@
 import { subscribeToRouters } from '../clients/router-client-runtime.ts';
-import { SilenceFiller } from '../clients/silence-filler.ts';
-import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch } from '../watch.ts';
 import { frrOspf6Dialect, frrOspfDialect } from './frr-ospf.ts';
 import { OspfReducer } from './ospf-reducer.ts';
@@ -9,16 +7,13 @@ import { getOspfNodes, listClosedRouters, type OspfParams } from './ospf.ts';
 /** Starts the `ospf` observer, which follows the neighbor tables of FRR and BIRD, and the hellos on the links. */
 export const startOspf: StartWatch<OspfParams> = (params, context) => {
   const { topology } = context.lab;
-  const unknownReasons = new UnknownReasons(context);
-  const silences = new SilenceFiller(context.set);
-  const reducer = new OspfReducer(context.id, params, topology, silences.set, unknownReasons.report);
   const closedNodes = listClosedRouters(params, topology);
   const nodes = getOspfNodes(params, topology).filter((node) => !closedNodes.includes(node));
   const dialect = params.version === 2 ? frrOspfDialect : frrOspf6Dialect;
-  const watch = subscribeToRouters({ nodes, params, dialect, reducer, silences, unknownReasons }, context);
+  const watch = subscribeToRouters({ nodes, params, dialect, Reducer: OspfReducer }, context);
   // A response also updates the hello gaps that are growing.
   const updateClosedNodes = (): void => {
-    for (const node of closedNodes) reducer.onResponse(node, null, context.linkNamespace.now());
+    for (const node of closedNodes) watch.reducer.onResponse(node, null, context.linkNamespace.now());
   };
   if (closedNodes.length > 0) context.every(params.poll, updateClosedNodes);
   return {
@@ -27,6 +22,6 @@ export const startOspf: StartWatch<OspfParams> = (params, context) => {
       updateClosedNodes();
       await watch.poll?.(isLast);
     },
-    onFrame: (frame) => reducer.onFrame(frame),
+    onFrame: (frame) => watch.reducer.onFrame(frame),
   };
 };
