@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import { unique } from '../../../base/collections/lists.ts';
 import type { StartedNode } from '../../../lab/drivers/lab.ts';
 import { isSameSinceTime } from '../../observe/clients/bird/bird-dialect.ts';
@@ -7,23 +6,17 @@ import { execOrThrow } from '../../../lab/undo/node-actions.ts';
 import { listBirdInstances, findBirdSocket, queryBirdOrThrow } from '../node/bird-runtime.ts';
 import { runsFrrDaemon } from '../node/daemon-socket-runtime.ts';
 import { VTYSH } from '../node/frr-config-runtime.ts';
-
-export interface DaemonBgpSession {
-  /** FRR's name for the neighbor, or the name of BIRD's protocol. Unique within a VRF. */
-  readonly name: string;
-  readonly vrf: string;
-  readonly address: string;
-  readonly isEstablished: boolean;
-  /** Identifies the current connection. The value changes when the session goes down and is established again. */
-  readonly connectionId: string;
-}
+import type { BgpSession } from '../../observe/bgp/bgp-reducer.ts';
+import { parseBgpSessions, SHOW_NEIGHBORS, type FrrBgpSession } from '../../observe/bgp/frr-bgp.ts';
+import { parseBirdSessions, type BirdBgpSession } from '../../observe/bgp/bird-bgp.ts';
 
 /** Lists and resets the BGP sessions of a node, with the same interface for FRR and BIRD. */
-export interface BgpDaemon {
+export interface BgpDaemon<Session extends BgpSession = BgpSession> {
   /** Returns the sessions of all VRFs. */
-  listSessions(): Promise<readonly DaemonBgpSession[]>;
-  reset(sessions: readonly DaemonBgpSession[], resetAllNeighbors: boolean): Promise<void>;
-  isSameConnection(a: string, b: string): boolean;
+  listSessions(): Promise<readonly Session[]>;
+  reset(sessions: readonly Session[], resetAllNeighbors: boolean): Promise<void>;
+  /** Returns false if the session went down and was established again between the two listings. */
+  isSameConnection(a: Session, b: Session): boolean;
 }
 
 /**
@@ -36,65 +29,33 @@ export function getBgpDaemon(node: StartedNode): BgpDaemon {
   throw new Error(`${node.name}: neither bgpd nor BIRD is running`);
 }
 
-const frrNeighborSchema = z.object({
-  bgpState: z.string(),
-  hostForeign: z.string().optional(),
-  portLocal: z.number().optional(),
-  portForeign: z.number().optional(),
-  connectionsDropped: z.number(),
-});
-/** In FRR's output, each VRF object holds its ID and name (a number and a string) as well as its neighbors. */
-const frrVrfsSchema = z.record(z.string(), z.record(z.string(), z.union([frrNeighborSchema, z.string(), z.number()])));
-
-function createFrrDaemon(node: StartedNode): BgpDaemon {
+function createFrrDaemon(node: StartedNode): BgpDaemon<FrrBgpSession> {
   return {
     async listSessions() {
-      const { stdout } = await execOrThrow(node, [...VTYSH, '-c', 'show bgp vrf all neighbors json']);
-      const vrfs = frrVrfsSchema.safeParse(JSON.parse(stdout)).data;
-      if (vrfs === undefined) throw new Error(`${node.name}: cannot parse bgpd's neighbor list`);
-      return Object.entries(vrfs).flatMap(([vrf, neighbors]) =>
-        Object.entries(neighbors).flatMap(([name, neighbor]) => {
-          if (typeof neighbor !== 'object') return [];
-          const { bgpState, hostForeign = 'Unknown', portLocal, portForeign, connectionsDropped } = neighbor;
-          return {
-            name,
-            vrf,
-            isEstablished: bgpState === 'Established',
-            address: hostForeign === 'Unknown' ? name : hostForeign,
-            // When a dynamic neighbor disconnects, bgpd deletes it together with its drop counter. The TCP ports still
-            // distinguish the new connection from the old one.
-            connectionId: [connectionsDropped, portLocal, portForeign].join(),
-          };
-        }),
-      );
+      const sessions = parseBgpSessions((await execOrThrow(node, [...VTYSH, '-c', SHOW_NEIGHBORS])).stdout);
+      if (sessions === undefined) throw new Error(`${node.name}: cannot parse bgpd's neighbor list`);
+      return sessions;
     },
     async reset(sessions, resetAllNeighbors) {
-      const commands = sessions.map(({ vrf, name }) => `clear bgp vrf ${vrf} ${resetAllNeighbors ? '*' : name}`);
+      const commands = sessions.map(
+        ({ neighbor: { vrf = DEFAULT_VRF_NAME }, host }) => `clear bgp vrf ${vrf} ${resetAllNeighbors ? '*' : host}`,
+      );
       await execOrThrow(node, [...VTYSH, ...unique(commands).flatMap((command) => ['-c', command])]);
     },
-    isSameConnection: (a, b) => a === b,
+    // A dynamic neighbor has no drop counter, but the TCP ports distinguish its new connection from the old one.
+    isSameConnection: (a, b) => a.dropCount === b.dropCount && a.connection === b.connection,
   };
 }
 
-function createBirdDaemon(node: StartedNode): BgpDaemon {
+function createBirdDaemon(node: StartedNode): BgpDaemon<BirdBgpSession> {
   return {
     async listSessions() {
-      return (await listBirdInstances(node)).flatMap(({ name, type, text }) => {
-        // A protocol with a neighbor range has no session. It spawns a protocol for each neighbor.
-        const address = /^\s+Neighbor address:\s+([^\s%]+)/mu.exec(text)?.[1];
-        if (type !== 'BGP' || address === undefined) return [];
-        return {
-          name,
-          address,
-          vrf: /^\s+VRF:\s+(\S+)/mu.exec(text)?.[1] ?? DEFAULT_VRF_NAME,
-          isEstablished: /^\s+BGP state:\s+Established/mu.test(text),
-          connectionId: / up +(.*?) +Established/u.exec(text)?.[1] ?? '',
-        };
-      });
+      const instances = (await listBirdInstances(node)).filter(({ type }) => type === 'BGP');
+      return parseBirdSessions(instances.map(({ text }) => text).join('\n'));
     },
     async reset(sessions) {
       for (const { name } of sessions) await queryBirdOrThrow(node, `restart '${name}'`);
     },
-    isSameConnection: isSameSinceTime,
+    isSameConnection: (a, b) => isSameSinceTime(a.since, b.since),
   };
 }

@@ -7,7 +7,8 @@ import { DEFAULT_VRF_NAME } from '../../observe/peer-resolver.ts';
 import type { InjectNodeFault } from '../inject.ts';
 import { injectInEachNode } from '../node/for-each-node-runtime.ts';
 import type { BgpResetParams } from './bgp-reset.ts';
-import { getBgpDaemon, type BgpDaemon, type DaemonBgpSession } from './bgp-daemon-runtime.ts';
+import { getBgpDaemon, type BgpDaemon } from './bgp-daemon-runtime.ts';
+import type { BgpSession } from '../../observe/bgp/bgp-reducer.ts';
 
 const MAX_POLLS = 20;
 const POLL_MS = 50;
@@ -21,11 +22,11 @@ export const injectBgpReset: InjectNodeFault = injectInEachNode(async (node, con
     neighborNodes === undefined
       ? (address: string): boolean => resetAllNeighbors || address === canonicalAddress(neighbor)
       : createOwnerTest(context.lab, node.name, neighborNodes);
-  const matching = (await daemon.listSessions()).filter(({ address }) => isSelected(address));
+  const matching = (await daemon.listSessions()).filter(({ neighbor: { address = '' } }) => isSelected(address));
   if (matching.length === 0) {
     throw new Error(`${node.name} has no BGP neighbor${resetAllNeighbors ? '' : ` ${neighbor}`}`);
   }
-  const sessions = matching.filter(({ isEstablished }) => isEstablished);
+  const sessions = matching.filter(({ state }) => state === 'established');
   if (sessions.length === 0) throw new Error(`${node.name} has no established BGP session to reset`);
   await context.undo.step({
     about: `${node.name}: nothing to undo (the sessions reconnect automatically)`,
@@ -55,21 +56,21 @@ function createOwnerTest(lab: StartedLab, router: string, neighbors: readonly st
 /** Returns the sessions that stay up. Polls briefly, because daemons reply before they reset the sessions. */
 async function findSurvivingSessions(
   daemon: BgpDaemon,
-  sessions: readonly DaemonBgpSession[],
+  sessions: readonly BgpSession[],
   signal: AbortSignal,
-): Promise<readonly DaemonBgpSession[]> {
+): Promise<readonly BgpSession[]> {
   let survivors = sessions;
   for (let poll = 1; ; poll++) {
-    const established = (await daemon.listSessions()).filter(({ isEstablished }) => isEstablished);
-    survivors = survivors.filter(({ name, vrf, connectionId }) => {
-      const current = established.find((each) => each.name === name && each.vrf === vrf);
-      return current !== undefined && daemon.isSameConnection(current.connectionId, connectionId);
+    const established = (await daemon.listSessions()).filter(({ state }) => state === 'established');
+    survivors = survivors.filter((before) => {
+      const current = established.find(({ name }) => name === before.name);
+      return current !== undefined && daemon.isSameConnection(current, before);
     });
     if (survivors.length === 0 || poll === MAX_POLLS) return survivors;
     await wait(POLL_MS, undefined, { signal });
   }
 }
 
-function formatSession({ address, vrf }: DaemonBgpSession): string {
+function formatSession({ name, neighbor: { address = name, vrf = DEFAULT_VRF_NAME } }: BgpSession): string {
   return `session with ${address}${vrf === DEFAULT_VRF_NAME ? '' : ` in VRF ${vrf}`}`;
 }

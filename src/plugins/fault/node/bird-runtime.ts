@@ -3,10 +3,11 @@ import { BirdControl, type BirdReply } from '../../observe/clients/bird/bird-con
 import { parseBirdInstances, SHOW_PROTOCOLS, type BirdInstance } from '../../observe/clients/bird/bird-dialect.ts';
 import { NODE_COMMAND_TIMEOUT_MS } from '../../../lab/undo/node-actions.ts';
 import { findSocketInNode } from './daemon-socket-runtime.ts';
+import { BIRD_SPEAKER } from '../../observe/clients/frr/frr-dialect.ts';
 
 /** Returns the path of BIRD's control socket inside the node, or undefined if BIRD is not running. */
 export function findBirdSocket(node: StartedNode): string | undefined {
-  return findSocketInNode(node, /\/bird[^/]*\.(?:ctl|sock)$/u);
+  return findSocketInNode(node, BIRD_SPEAKER.socketPattern);
 }
 
 /**

@@ -15,7 +15,7 @@ import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { BgpSession } from './bgp-reducer.ts';
 import { BGP_STATES_BY_NAME, type BgpState } from './bgp.ts';
 
-interface BirdBgpSession extends BgpSession {
+export interface BirdBgpSession extends BgpSession {
   /** The time at which the session came up, in BIRD's format. */
   readonly since: string;
 }
@@ -47,7 +47,8 @@ function parseRouteCounts(text: string): Pick<BgpSession, 'received' | 'sent'> {
   };
 }
 
-function parseSessions(response: string): readonly BirdBgpSession[] {
+/** Parses the BGP instances in the response to `show protocols all`. */
+export function parseBirdSessions(response: string): readonly BirdBgpSession[] {
   const instances = response === '' ? [] : parseBirdInstances(response);
   const ranges = instances.flatMap(({ text }) => readBirdField(text, 'Neighbor range') ?? []);
   return instances.flatMap((instance) => {
@@ -115,7 +116,7 @@ export const birdBgpDialect: BirdDialect<BirdBgpSession> = {
     debugSettings: ['states', 'events', 'packets'],
     command: SHOW_PROTOCOLS,
     up: 'established',
-    parse: parseSessions,
+    parse: parseBirdSessions,
     getKey: ({ name }) => name,
     formatName: ({ name, neighbor }) => `session with ${neighbor.address ?? name}`,
     createLogParser,
