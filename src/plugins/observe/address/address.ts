@@ -6,7 +6,6 @@ import type { ObserverKind } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
-import { addressChain } from './address-chain.ts';
 import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
@@ -52,7 +51,8 @@ export const address: ObserverKind<AddressParams> = {
       id,
     ),
   validate: ({ nodes }, topology) => validateNodeNames(nodes, topology, ['nodes']),
-  buildChain: addressChain,
+  buildChain: (log, { address }) =>
+    log.changes('holds', ({ keys: [node], to }) => `${node} ${to === true ? 'acquired' : 'released'} ${address}`),
   getKernelNodes: (params, topology) => ({ nodes: getAddressNodes(params, topology) }),
   load: async () => (await import('./address-runtime.ts')).startAddress,
 };

@@ -7,8 +7,8 @@ import { buildSessionPairSignals } from '../session-signals.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { routingSignal, createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
-import { bfdChain } from './bfd-chain.ts';
 import { describeSignals } from '../describe-signals.ts';
+import { neighborChain } from '../neighbor-chain.ts';
 
 /**
  * The states of RFC 5880 6.2. Init counts as 'down', because bfdd does not log it. 'none' means that the session does
@@ -84,7 +84,13 @@ export const bfd: ObserverKind<BfdParams> = {
       'down',
     ]),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology),
-  buildChain: bfdChain,
+  buildChain: (log) => [
+    ...neighborChain(log, 'bfd', 'diagnostic'),
+    // The state stays 'up' if one of several parallel sessions goes down.
+    ...log.changes('diagnostic', ({ keys: [node, peer], to, getRelated }) =>
+      to === 'none' || getRelated('state') !== 'up' ? undefined : `${node} reported BFD diagnostic ${to} for ${peer}`,
+    ),
+  ],
   getKernelNodes: getRouterKernelNodes,
   load: async () => (await import('./bfd-runtime.ts')).startBfd,
 };

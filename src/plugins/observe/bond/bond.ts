@@ -8,7 +8,6 @@ import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { createSignalBuilder } from '../signal-builder.ts';
 import { instancePath } from '../signal-path.ts';
 import { getPortNames, validateNodeNames } from '../topology-queries.ts';
-import { bondChain } from './bond-chain.ts';
 import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
@@ -75,7 +74,19 @@ export const bond: ObserverKind<BondParams> = {
     validateNodeNames(nodes, topology, ['nodes'], ({ name }) =>
       getPortNames(topology, name).length === 0 ? `${name} has no links that could be members of a bond` : undefined,
     ),
-  buildChain: bondChain,
+  buildChain: (log) => [
+    ...log.changes('up', ({ keys: [node], to }) => `${node}: the bond ${to === true ? 'came up' : 'went down'}`),
+    ...log.changes('state', ({ keys: [node, port], from, to }) =>
+      to === 'absent' ? `${node}: ${port} left the bond` : `${node}: bond member ${port} changed from ${from} to ${to}`,
+    ),
+    ...log.changes('lacp', ({ keys: [node, port], from, to }) =>
+      from === 'current' && to !== 'absent' ? `${node}: the LACP partner on ${port} timed out` : undefined,
+    ),
+    ...log.changes(
+      'partner',
+      ({ keys: [node], from, to }) => `${node}: the LACP partner changed from ${from} to ${to}`,
+    ),
+  ],
   getKernelNodes: ({ nodes }) => ({ nodes }),
   load: async () => (await import('./bond-runtime.ts')).startBond,
 };

@@ -7,7 +7,6 @@ import { validateNodeNames, listNodeNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
-import { conntrackChain } from './conntrack-chain.ts';
 import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
@@ -63,7 +62,15 @@ export const conntrack: ObserverKind<ConntrackParams> = {
     validateNodeNames(params.nodes, topology, ['nodes']) ??
     validateNodeNames(params.pair, topology, ['pair']) ??
     validateNodeCount(params, topology),
-  buildChain: conntrackChain,
+  // Entries change with every connection, so only the first invalid packets and the first surviving session are listed.
+  buildChain: (log) => [
+    ...log.changes('invalid', ({ keys: [node], from }) =>
+      from === 0 ? `${node} counted its first invalid packets` : undefined,
+    ),
+    ...log.changes('survived', ({ from }) =>
+      from === 0 ? 'a session continued through the other firewall' : undefined,
+    ),
+  ],
   getKernelNodes: ({ pair = [], nodes = [] }) => ({ pair, nodes }),
   load: async () => (await import('./conntrack-runtime.ts')).startConntrack,
 };

@@ -5,7 +5,6 @@ import { validateLinkNames } from '../topology-queries.ts';
 import type { ObserverKind } from '../observer.ts';
 import type { DiagramSignal } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
-import { linkChain } from './link-chain.ts';
 import { describeSignals } from '../describe-signals.ts';
 
 const schema = z.strictObject({
@@ -46,7 +45,10 @@ export const link: ObserverKind<LinkParams> = {
     if (topology.links.length === 0) return { message: 'the lab has no links' };
     return validateLinkNames(params.link, topology, ['link']);
   },
-  buildChain: linkChain,
+  buildChain: (log) =>
+    log.changes('up', ({ keys: [link], to }) =>
+      link === '' ? undefined : `link ${link} ${to === true ? 'came up' : 'went down'}`,
+    ),
   getKernelNodes: (params, topology) => ({
     link: getObservedLinks(params, topology).flatMap(({ a, b }) => [a.node, b.node]),
   }),

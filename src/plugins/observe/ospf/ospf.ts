@@ -7,10 +7,10 @@ import type { ObserverKind } from '../observer.ts';
 import { nameListParam, pollParam } from '../parameters.ts';
 import { toNeighborDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
-import { ospfChain } from './ospf-chain.ts';
 import { NEIGHBOR_DOWN_ALIASES } from '../session-signals.ts';
 import { explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
 import { describeSignals } from '../describe-signals.ts';
+import { neighborChain } from '../neighbor-chain.ts';
 
 /** The neighbor states of RFC 2328 10.1, in order. A neighbor that the daemon does not list is 'down'. */
 export const OSPF_NEIGHBOR_STATES = [
@@ -96,7 +96,16 @@ export const ospf: ObserverKind<OspfParams> = {
       ['down'],
     ),
   validate: ({ nodes }, topology) => validateRouterNodes(nodes, topology, isOspfNode),
-  buildChain: ospfChain,
+  buildChain(log, { version }) {
+    const protocol = version === 3 ? 'OSPFv3' : 'OSPF';
+    return [
+      ...log.losses('ospf', (summary) => {
+        const [, frameProtocol, router = ''] = /(\S+) hello of (\S+)/u.exec(summary) ?? [];
+        return frameProtocol === protocol ? `${protocol} hellos from router ID ${router}` : undefined;
+      }),
+      ...neighborChain(log, version === 3 ? 'ospf6' : 'ospf'),
+    ];
+  },
   getKernelNodes: () => ({}),
   load: async () => (await import('./ospf-runtime.ts')).startOspf,
 };

@@ -6,7 +6,6 @@ import type { ObserverKind } from '../observer.ts';
 import { validateMemberNodes, validateSingleCluster } from '../clients/cluster-membership.ts';
 import { loginParam, nameListParam, pollParam, tlsParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
-import { replicationChain } from './replication-chain.ts';
 import { listReplicationSignals } from './replication-signals.ts';
 import { describeSignals } from '../describe-signals.ts';
 
@@ -66,7 +65,12 @@ export const replication: ObserverKind<ReplicationParams> = {
     }
     return validateSingleCluster(topology.nodes.filter(({ name }) => servers.includes(name)));
   },
-  buildChain: replicationChain,
+  buildChain: (log) => [
+    ...log.changes('role', ({ keys: [node], from, to }) => `${node} changed from ${from} to ${to}`),
+    ...log.changes('parted', ({ keys: [node], from }) =>
+      from === 0 ? `${node} had writes that are not in the primary's history` : undefined,
+    ),
+  ],
   getKernelNodes: ({ nodes = [] }) => ({ nodes }),
   load: async () => (await import('./replication-runtime.ts')).startReplication,
 };

@@ -6,9 +6,9 @@ import { validateLinkNames } from '../topology-queries.ts';
 import type { ObserverKind, SignalSpec } from '../observer.ts';
 import { nameListParam } from '../parameters.ts';
 import { instancePath } from '../signal-path.ts';
-import { trafficChain } from './traffic-chain.ts';
 import { explainUncapturedEnds, markUnobservable } from '../vendor-nodes.ts';
 import { describeSignals } from '../describe-signals.ts';
+import type { ChainEvent } from '../chain.ts';
 
 const schema = z.strictObject({
   links: nameListParam.describe('links to observe (default: all links)'),
@@ -82,7 +82,22 @@ export const traffic: ObserverKind<TrafficParams> = {
     ];
   },
   validate: ({ links }, topology) => validateLinkNames(links, topology, ['links']),
-  buildChain: trafficChain,
+  buildChain(log) {
+    /** Rates change at every sample, so only changes from and to zero are reported. */
+    const listStartsAndStops = (name: string, startText: string, stopText: string): readonly ChainEvent[] =>
+      log.changes(name, ({ keys: [link], from, to }) => {
+        if (link === '' || (from !== 0 && to !== 0)) return undefined;
+        return `${link} ${from === 0 ? startText : stopText}`;
+      });
+    return [
+      ...listStartsAndStops('storm-rate', 'started to carry storm frames', 'stopped carrying storm frames'),
+      ...listStartsAndStops(
+        'overflow',
+        'started to drop frames (queue full)',
+        'stopped dropping frames from its queue',
+      ),
+    ];
+  },
   getKernelNodes: () => ({}),
   load: async () => (await import('./traffic-runtime.ts')).startTraffic,
 };

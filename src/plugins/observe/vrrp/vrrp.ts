@@ -8,7 +8,6 @@ import type { ObserverKind } from '../observer.ts';
 import { nameListParam, vlanParam } from '../parameters.ts';
 import { toNodeDiagramSignals } from '../diagram-signals.ts';
 import { instancePath } from '../signal-path.ts';
-import { vrrpChain } from './vrrp-chain.ts';
 import { explainHiddenFrames, explainHiddenState, isVendor, markUnobservable } from '../vendor-nodes.ts';
 import { describeSignals } from '../describe-signals.ts';
 
@@ -106,7 +105,17 @@ export const vrrp: ObserverKind<VrrpParams> = {
       ? { message: 'no node in the lab can be a VRRP router' }
       : undefined;
   },
-  buildChain: vrrpChain,
+  buildChain: (log, { group }) => [
+    ...log.losses('vrrp', (summary) => {
+      const [, vrid, source = ''] = /vrid (\d+) .* from (\S+)/u.exec(summary) ?? [];
+      return Number(vrid) === group ? `VRRP advertisements from ${source} for VRID ${group}` : undefined;
+    }),
+    ...log.changes(
+      'holds',
+      ({ keys: [node], to }) =>
+        `${node} ${to === true ? 'became master' : 'released the virtual address'} for VRID ${group}`,
+    ),
+  ],
   getKernelNodes: () => ({}),
   load: async () => (await import('./vrrp-runtime.ts')).startVrrp,
 };
