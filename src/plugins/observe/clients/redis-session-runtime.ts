@@ -22,3 +22,11 @@ export class RedisSession<T extends object> extends ServerSession<Redis, T> {
     super(node, protocol, query, logins);
   }
 }
+
+/** Returns null if the server rejects the command, as an older version does. */
+export function orNullIfRejected<T>(reply: Promise<T>): Promise<T | null> {
+  return reply.catch((error: unknown) => {
+    if (error instanceof ReplyError) return null;
+    throw error;
+  });
+}

@@ -1,8 +1,8 @@
-import { ReplyError, type Redis } from 'ioredis';
+import type { Redis } from 'ioredis';
 import type { StartedNode } from '../../../lab/drivers/lab.ts';
 import type { DaemonResponse, DaemonSession } from '../clients/daemon-session.ts';
 import type { PollTarget } from '../clients/polled-daemon.ts';
-import { RedisSession } from '../clients/redis-session-runtime.ts';
+import { RedisSession, orNullIfRejected } from '../clients/redis-session-runtime.ts';
 import type { LoginSources } from '../clients/server-session-runtime.ts';
 import { UnsupportedStateError } from '../unknown-reasons.ts';
 import type { QuorumMemberStatus } from './member-status.ts';
@@ -32,7 +32,7 @@ export function openSentinelSession(node: StartedNode, logins: LoginSources): Da
         epoch: readSentinelField(master, 'config-epoch'),
         otherSentinels,
         replicas,
-        id: await readSentinelId(client),
+        id: (await orNullIfRejected(client.call('SENTINEL', 'MYID'))) as string | null,
         isQuorate: await isQuorate(client, name),
       });
     },
@@ -59,15 +59,6 @@ export function watchMonitoredServer(
     },
     onResponse: (response) => servers.onResponse(node.name, response),
   };
-}
-
-async function readSentinelId(client: Redis): Promise<string | null> {
-  try {
-    return String(await client.call('SENTINEL', 'MYID'));
-  } catch (error) {
-    if (error instanceof ReplyError) return null;
-    throw error;
-  }
 }
 
 async function isQuorate(client: Redis, master: string): Promise<boolean> {

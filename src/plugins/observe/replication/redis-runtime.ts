@@ -1,7 +1,7 @@
-import { ReplyError, type Redis } from 'ioredis';
+import type { Redis } from 'ioredis';
 import type { StartedNode } from '../../../lab/drivers/lab.ts';
 import type { DaemonSession } from '../clients/daemon-session.ts';
-import { RedisSession } from '../clients/redis-session-runtime.ts';
+import { RedisSession, orNullIfRejected } from '../clients/redis-session-runtime.ts';
 import type { LoginSources } from '../clients/server-session-runtime.ts';
 import { parseRedisInfo, toRedisServerStatus, RedisWriteDetector } from './redis-info.ts';
 import type { ReplicationStatus } from './replication-status.ts';
@@ -20,8 +20,10 @@ export function openRedisSession(node: StartedNode, logins: LoginSources): Daemo
     'server',
     async (client) => {
       if (client !== lastClient) {
-        writeCommands = await listWriteCommands(client);
-        sections = (await acceptsSections(client)) ? SECTIONS : ['all'];
+        // Before Redis 6, a server cannot list its write commands. Before Redis 7, INFO takes only one section.
+        const names = (await orNullIfRejected(client.call('ACL', 'CAT', 'write'))) as readonly string[] | null;
+        writeCommands = names && new Set(names);
+        sections = (await orNullIfRejected(client.info(...SECTIONS))) === null ? ['all'] : SECTIONS;
         lastClient = client;
       }
       // One command gives consistent sections. A server that is over `maxmemory` would reject a transaction.
@@ -31,25 +33,4 @@ export function openRedisSession(node: StartedNode, logins: LoginSources): Daemo
     },
     logins,
   );
-}
-
-/** Before Redis 7, INFO takes only one section. */
-async function acceptsSections(client: Redis): Promise<boolean> {
-  try {
-    await client.info(...SECTIONS);
-    return true;
-  } catch (error) {
-    if (error instanceof ReplyError) return false;
-    throw error;
-  }
-}
-
-/** Returns the names of the commands that write. Returns null if the server cannot list them (before Redis 6). */
-async function listWriteCommands(client: Redis): Promise<ReadonlySet<string> | null> {
-  try {
-    return new Set((await client.call('ACL', 'CAT', 'write')) as readonly string[]);
-  } catch (error) {
-    if (error instanceof ReplyError) return null;
-    throw error;
-  }
 }
