@@ -68,7 +68,7 @@ export const dns: ProbeKind<DnsProbeParams> = {
     ...REQUEST_SIGNALS,
     answer: { text: 'resolved address', better: { bad: ['none'] } },
     moved: { text: 'clients that moved', better: 'depends' },
-    share: { text: 'share of the clients', better: 'depends' },
+    share: { text: 'share of the clients' },
   }),
   signals(id, params) {
     const resolutionNs = Math.ceil(NS_PER_S / params.rate);

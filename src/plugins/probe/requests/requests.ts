@@ -114,6 +114,6 @@ export const REQUEST_SIGNALS: SignalDescriptions = {
   'latency-max': { text: 'maximum response time', better: 'lower' },
   failed: { text: 'failed requests', better: 'lower' },
   problem: { text: 'error', better: { good: ['none'] } },
-  session: { text: 'connection', better: 'depends' },
-  lost: { text: 'lost connections', better: 'depends' },
+  session: { text: 'connection' },
+  lost: { text: 'lost connections' },
 };
