@@ -1,7 +1,7 @@
 import { BUILT_IN_CHECKS } from '../../experiment/plan/checks/built-in-checks.ts';
 import type { Plan } from '../../experiment/plan/plan.ts';
 import type { Claim } from './decide.ts';
-import { formatExpected } from './evaluate-check.ts';
+import { formatExpected } from './explain/format-expected.ts';
 import type { ClaimResult } from './result.ts';
 
 export interface RunClaim extends Claim, Pick<ClaimResult, 'about' | 'name' | 'definition'> {}
