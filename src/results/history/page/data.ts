@@ -1,5 +1,5 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
-import { watchEmbeddedData } from '../../report/html/page/embedded-data.ts';
+import { watchEmbeddedData } from '../../report/html/page/state/embedded-data.ts';
 import {
   buildDashboardGrid,
   getLatestCells,

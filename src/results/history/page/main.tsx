@@ -1,6 +1,6 @@
 import { render } from 'preact';
-import { rememberDashboard } from '../../report/html/page/find-dashboard.ts';
-import { SectionLinks } from '../../report/html/page/section-links.tsx';
+import { rememberDashboard } from '../../report/html/page/controls/find-dashboard.ts';
+import { SectionLinks } from '../../report/html/page/controls/section-links.tsx';
 import { ScenarioGrid } from './board.tsx';
 import { FilterBar } from './filters.tsx';
 import { ListedPages } from './listed-pages.tsx';

@@ -2,7 +2,7 @@ import { signal, useSignal, type Signal } from '@preact/signals';
 import { formatCount } from '../../../base/text/format.ts';
 import { joinFirst, maxOf, minOf, sumBy } from '../../../base/collections/lists.ts';
 import { formatMs } from '../../report/format-values.ts';
-import { numberColumn, ScrollingTable } from '../../report/html/page/scrolling-table.tsx';
+import { numberColumn, ScrollingTable } from '../../report/html/page/controls/scrolling-table.tsx';
 import { getRunState } from '../board.ts';
 import type { DashboardRun } from '../packed-history.ts';
 import { groupRuns, type RunGroup } from '../run-groups.ts';

@@ -1,7 +1,7 @@
 import { formatCount, formatList, toSentence } from '../../../base/text/format.ts';
 import { maxOf, unique } from '../../../base/collections/lists.ts';
 import { formatAdvice } from '../../report/batch/batch-checks.ts';
-import { Header } from '../../report/html/page/header.tsx';
+import { Header } from '../../report/html/page/controls/header.tsx';
 import {
   getCarriedOverRuns,
   getLatestRowStatus,

@@ -1,20 +1,20 @@
 import { render } from 'preact';
-import { syncViewWithUrl } from './url-sync.ts';
-import { ChecksSection } from './checks.tsx';
-import { Convergence } from './convergence.tsx';
-import { FaultVerificationSection } from './fault-verification.tsx';
-import { RunDetails } from './run-details.tsx';
-import { ReportHeader } from './report-header.tsx';
-import { LedgerSections } from './ledgers.tsx';
-import { HelpDialog } from './help.tsx';
-import { installShortcuts } from './shortcuts.ts';
-import { MatrixSections } from './matrices.tsx';
-import { MeasuresSection } from './measures.tsx';
-import { followSectionLinks, SectionLinks } from './section-links.tsx';
-import { ScenarioSection } from './scenario.tsx';
-import { isZoomed } from './state.ts';
-import { Viewer } from './viewer.tsx';
-import { WorstCaseSection } from './worst-case.tsx';
+import { syncViewWithUrl } from './state/url-sync.ts';
+import { ChecksSection } from './checks/checks.tsx';
+import { Convergence } from './sections/convergence.tsx';
+import { FaultVerificationSection } from './sections/fault-verification.tsx';
+import { RunDetails } from './sections/run-details.tsx';
+import { ReportHeader } from './sections/report-header.tsx';
+import { LedgerSections } from './sections/ledgers.tsx';
+import { HelpDialog } from './viewer/help.tsx';
+import { installShortcuts } from './viewer/shortcuts.ts';
+import { MatrixSections } from './sections/matrices.tsx';
+import { MeasuresSection } from './sections/measures.tsx';
+import { followSectionLinks, SectionLinks } from './controls/section-links.tsx';
+import { ScenarioSection } from './sections/scenario.tsx';
+import { isZoomed } from './state/state.ts';
+import { Viewer } from './viewer/viewer.tsx';
+import { WorstCaseSection } from './sections/worst-case.tsx';
 
 function ReportPage() {
   return (

@@ -1,6 +1,6 @@
 // The sweep, comparison, hunt and review pages are complete without this script. It only adapts their links to the place
 // from which the page was opened.
-import { findDashboardHref } from '../../page/find-dashboard.ts';
+import { findDashboardHref } from '../../page/controls/find-dashboard.ts';
 
 const href = findDashboardHref();
 if (href !== undefined) {
