@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { evaluateRun } from '../../../../src/results/check/evaluate-run.ts';
+import { upgradeEvent } from '../../../../src/results/check/log/upgrade-event.ts';
 import type { RunResult } from '../../../../src/results/check/result.ts';
 import type { PlannedStep } from '../../../../src/experiment/plan/plan.ts';
 import type { FaultVerificationEvent, NodeFaultEvent, RunEvent } from '../../../../src/model/events/events.ts';
@@ -14,7 +15,7 @@ const check = always('x <= 1');
 
 function evaluate(spec: RunSpec, host: readonly HostEvent[] = healthyHostEvents): RunResult {
   const { run, events } = makeRun({ checks: [check], ...spec });
-  return evaluateRun(run, events, host);
+  return evaluateRun(run, events.flatMap(upgradeEvent), host);
 }
 
 const step: PlannedStep = {

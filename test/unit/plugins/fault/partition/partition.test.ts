@@ -121,13 +121,14 @@ describe('partition', () => {
   });
 
   it("drops by address in an existing lab, and checks the senders' addresses", () => {
-    const { params, directions } = resolvePartition({ ...lan, attached: {} }, { groups: ['a', 'b'], toward: 'a' });
+    const attached = { nodes: [{ name: 'b', macs: { eth1: 'aa:c1:ab:12:34:56' } }] };
+    const { params, directions } = resolvePartition({ ...lan, attached }, { groups: ['a', 'b'], toward: 'a' });
     const effects = directions.flatMap((direction) => partition.getDesiredEffects(params, direction, 'p'));
     assert.deepEqual(
       effects.map(({ link, direction, match }) => [link, direction, match]),
       [
-        ['a~sw', 'b>a', { sourceMacs: ['02:00:00:00:01:01'] }],
-        ['b~sw', 'a>b', { expectedMacs: ['02:00:00:00:01:01'] }],
+        ['a~sw', 'b>a', { sourceMacs: ['aa:c1:ab:12:34:56'] }],
+        ['b~sw', 'a>b', { expectedMacs: ['aa:c1:ab:12:34:56'] }],
       ],
     );
   });

@@ -297,9 +297,8 @@ describe('the chain of events for a check', () => {
     assert.match(observedTexts({ signals })[0], /^r49 became master/);
   });
 
-  it('is built even if this version does not understand the observers', () => {
+  it('is built even if this version does not know the kind of an observer', () => {
     assert.deepEqual(observedTexts({ kind: 'unknown-kind' }), []);
-    assert.deepEqual(observedTexts({ params: null }), []);
   });
 
   for (const [kind, up, name, reason, lost, parallel] of [
