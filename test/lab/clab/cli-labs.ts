@@ -51,14 +51,12 @@ export class CliLabs {
     return this.chaos('lab', 'exec', node, '--lab', lab, '--', ...argv);
   }
 
-  /** Retries a command until it succeeds, because protocols need time to converge. */
-  async execUntilSuccess(lab: string, node: string, ...argv: readonly string[]): Promise<LabCommandOutput> {
-    for (let attempt = 0; ; attempt++) {
-      const result = this.exec(lab, node, ...argv);
-      if (result.code === 0) return result;
-      assert.ok(attempt < 60, `${node}: ${argv.join(' ')}\n${result.out}${result.err}`);
-      await new Promise((resolve) => setTimeout(resolve, 1000));
-    }
+  /** Retries a command in the node until it succeeds, because protocols need time to converge. */
+  execUntilSuccess(lab: string, node: string, ...argv: readonly string[]): LabCommandOutput {
+    const script = 'for attempt in $(seq 60); do "$@" && exit; sleep 1; done; exit 1';
+    const result = this.exec(lab, node, 'sh', '-c', script, 'sh', ...argv);
+    assert.equal(result.code, 0, `${node}: ${argv.join(' ')}\n${result.out}${result.err}`);
+    return result;
   }
 
   down(lab: string): void {

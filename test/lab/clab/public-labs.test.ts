@@ -17,9 +17,9 @@ describe('public labs on the host kernel', function () {
     labs.cleanUp();
   });
 
-  it('ospf-ring: hosts behind two routers of a ring reach each other', async () => {
+  it('ospf-ring: hosts behind two routers of a ring reach each other', () => {
     labs.up(`${LABS}/ospf-ring/ospf-ring.clab.yml`, 'ring');
-    await labs.execUntilSuccess('ring', 'u1', 'ping', '-c1', '-W1', '10.3.0.10');
+    labs.execUntilSuccess('ring', 'u1', 'ping', '-c1', '-W1', '10.3.0.10');
     const { out } = labs.exec('ring', 'r1', 'vtysh', '-c', 'show ip ospf neighbor json');
     assert.deepEqual(Object.keys((JSON.parse(out) as { neighbors: object }).neighbors).sort(), [
       '10.255.0.2',
@@ -28,10 +28,10 @@ describe('public labs on the host kernel', function () {
     labs.down('ring');
   });
 
-  it('exchange: every member learns all other routes across a named bridge', async () => {
+  it('exchange: every member learns all other routes across a named bridge', () => {
     labs.up(`${LABS}/exchange/exchange.clab.yml`, 'exchange');
     for (const loopback of ['10.0.0.2', '10.0.0.3']) {
-      await labs.execUntilSuccess('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', loopback);
+      labs.execUntilSuccess('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', loopback);
     }
     const { out } = labs.exec('exchange', 'peer1', 'ip', '-json', 'route', 'show', 'proto', 'bgp');
     assert.deepEqual(
@@ -44,10 +44,10 @@ describe('public labs on the host kernel', function () {
     labs.down('exchange');
   });
 
-  it('stretched-lan: two hosts share a LAN through VXLAN between two routed leaves', async () => {
+  it('stretched-lan: two hosts share a LAN through VXLAN between two routed leaves', () => {
     const { err } = labs.up(`${LABS}/stretched-lan/stretched-lan.clab.yml`, 'stretched');
     assert.doesNotMatch(err, /exec/);
-    await labs.execUntilSuccess('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
+    labs.execUntilSuccess('stretched', 'host-a', 'ping', '-c1', '-W1', '192.168.100.20');
     const { out } = labs.exec('stretched', 'host-a', 'ip', 'neighbor', 'show', '192.168.100.20');
     // The neighbor entry has the other host's MAC, so there is no router between them.
     const peerMac = labs.exec('stretched', 'host-b', 'cat', '/sys/class/net/eth1/address').out.trim();
@@ -66,12 +66,12 @@ describe('public labs on the host kernel', function () {
     labs.down('flat');
   });
 
-  it('edge-firewall: allows one client, rejects the other, and writes no host files', async () => {
+  it('edge-firewall: allows one client, rejects the other, and writes no host files', () => {
     const writtenFiles = ['/srv/state', '/opt/greeting', '/var/tmp/counters'];
     for (const file of writtenFiles) rmSync(file, { force: true });
     labs.up(`${LABS}/edge-firewall/lab/edge-firewall.clab.yml`, 'edge');
     const url = 'http://10.20.0.10:8080/greeting';
-    const fetched = await labs.execUntilSuccess('edge', '1', 'curl', '-s', '-m', '3', url);
+    const fetched = labs.execUntilSuccess('edge', '1', 'curl', '-s', '-m', '3', url);
     assert.equal(fetched.out, "IT'S UP\n");
     // curl exits with 7 when it cannot connect.
     assert.equal(labs.exec('edge', '2', 'curl', '-s', '-m', '3', url).code, 7);

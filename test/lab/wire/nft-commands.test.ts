@@ -97,12 +97,16 @@ for (const location of ['the link namespace', 'a node'] as const)
     }
 
     /** Returns how many frames reached a fault's rule, and how many it affected. */
-    function seenAndHit(effects: readonly DesiredEffect[], fault: string, quantity: string): [number, number] {
+    function seenAndHit(
+      effects: readonly DesiredEffect[],
+      fault: string,
+      quantity: string,
+      counters = namespace.counters(),
+    ): [number, number] {
       const faultCounters = [...toDirectionStates(effects).values()].flatMap((state) =>
         listFaultCounters(state, 'w1a'),
       );
       const counterNames = faultCounters.find((each) => each.fault === fault && each.quantity === quantity);
-      const counters = namespace.counters();
       return [counters.get(counterNames?.seen ?? '') ?? NaN, counters.get(counterNames?.hit ?? '') ?? NaN];
     }
 
@@ -151,11 +155,12 @@ for (const location of ['the link namespace', 'a node'] as const)
           'n2',
           FRAMES.map(([, frame]) => frame),
         );
+        const counters = namespace.counters();
         for (const protocol of classes) {
           const expectedCount = FRAMES.filter(([, , frameClasses]) => frameClasses.includes(protocol)).length;
           assert.ok(expectedCount > 0 && expectedCount < FRAMES.length, protocol);
-          assert.deepEqual(seenAndHit(effects, `d-${protocol}`, 'loss')[0], expectedCount, protocol);
-          assert.deepEqual(seenAndHit(effects, `i-${protocol}`, 'impair')[0], expectedCount, protocol);
+          assert.deepEqual(seenAndHit(effects, `d-${protocol}`, 'loss', counters)[0], expectedCount, protocol);
+          assert.deepEqual(seenAndHit(effects, `i-${protocol}`, 'impair', counters)[0], expectedCount, protocol);
         }
         switchEffects(effects, []);
       }

@@ -21,16 +21,13 @@ export class SingleWireNamespace {
 
   constructor() {
     this.#fds = createNamespaces({ files: false, pid: false }, () => undefined);
-    for (const [nodeEnd, wireEnd] of [
-      ['n1', 'w1a'],
-      ['n2', 'w1b'],
-    ] as const) {
-      this.run('ip', ['link', 'add', nodeEnd, 'type', 'veth', 'peer', 'name', wireEnd]);
-    }
     this.run('sysctl', ['-qw', 'net.ipv6.conf.all.disable_ipv6=1']);
-    for (const device of ['n1', 'n2', 'w1a', 'w1b']) {
-      this.run('ip', ['link', 'set', device, 'mtu', '9000', 'up']);
-    }
+    const commands = [
+      'link add n1 type veth peer name w1a',
+      'link add n2 type veth peer name w1b',
+      ...['n1', 'n2', 'w1a', 'w1b'].map((device) => `link set ${device} mtu 9000 up`),
+    ];
+    this.run('ip', ['-batch', '-'], `${commands.join('\n')}\n`);
     this.nft(baseRuleset([{ name: 'w1' }]).join(''));
     this.nft(
       ['n1', 'n2']
