@@ -2,20 +2,19 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { useTempDirectory } from '../../scratch.ts';
-import { PLANTED, writeBothLabs, writeLan, writePair } from './planted-mistakes.ts';
+import { PLANTED, writeBothLabs, writeChain, writePair } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
 const SEEDS = Number(process.env.CHAOS_TEST_SEEDS ?? 1);
 const FIRST_SEED = Number(process.env.CHAOS_TEST_SEED ?? 1);
-const ofRouter = (name: string) => [`carrier-loss to-${name}`, `node-stop ${name}`];
 
 describe('chaos review of planted mistakes', function () {
   this.timeout(1_500_000);
   const { path } = useTempDirectory();
 
   /**
-   * Each difference costs at least nine runs, so most tests try only the failures that they check. A second moment would
-   * only repeat the failures that do not differ.
+   * Each difference costs at least nine runs, so each mistake gets one kind of failure, and the tests cover the kinds
+   * together. A second moment would only repeat the failures that do not differ.
    */
   function review(name: keyof typeof PLANTED, ...options: readonly string[]) {
     writeBothLabs(path(), name);
@@ -28,29 +27,29 @@ describe('chaos review of planted mistakes', function () {
   it('reports the links of the path that an OSPF cost has made the best one', () => {
     const report = review('ospfCost', '--kind black-hole --rate 10/s --hold 10s --recovery 15s');
     const silent = listCases(report, 'worse').filter((each) => each.startsWith('black-hole'));
-    assert.deepEqual(silent, ['black-hole r2~r3', 'black-hole r3~r4', 'black-hole r4~r1']);
+    assert.deepEqual(silent, ['black-hole r1~r3', 'black-hole r2~r3']);
     // Only the direction from the client uses the link with the new cost.
     const sentences = report.differences.flatMap(({ effects }) => effects.map(({ sentence }) => sentence));
     assert.deepEqual(
-      sentences.filter((sentence) => !sentence.includes('from client to server')),
+      sentences.filter((sentence) => !sentence.includes('from client to r2')),
       [],
     );
   });
 
   it('reports a missing BGP neighbor, and the failures that no longer have a backup path', () => {
     // The review derives the durations. A shorter recovery would end before the sessions are up again.
-    const report = review('bgpNeighbor', '--kind carrier-loss --kind black-hole --rate 5/s');
-    assert.deepEqual(listCases(report, 'worse'), ['black-hole r1~r2', 'carrier-loss r1~r2', 'no failure']);
-    assert.equal(report.differences.length, 3);
-    assert.equal(report.headline, 'Found 3 regressions.');
+    const report = review('bgpNeighbor', '--kind carrier-loss --rate 5/s');
+    assert.deepEqual(listCases(report, 'worse'), ['carrier-loss r1~r2', 'no failure']);
+    assert.equal(report.differences.length, 2);
+    assert.equal(report.headline, 'Found 2 regressions.');
     assert.match(report.differences[0].effects[0].sentence, /the BGP session between r2 and r3 is now down/);
   });
 
   it('reports that a keepalived priority has swapped the roles of the routers', () => {
-    const report = review('vrrpPriority', '--kind carrier-loss --kind node-stop --rate 5/s --hold 10s --recovery 10s');
+    const report = review('vrrpPriority', '--kind node-stop --rate 5/s --hold 10s --recovery 10s');
     assert.deepEqual(
       ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
-      [ofRouter('r2'), ['no failure'], ofRouter('r1')],
+      [['node-stop r2'], ['no failure'], ['node-stop r1']],
     );
     assert.match(
       readFileSync(join(path(), 'out/review.md'), 'utf8'),
@@ -59,7 +58,7 @@ describe('chaos review of planted mistakes', function () {
   });
 
   it('reports the two masters that a firewall rule against VRRP causes', () => {
-    const { differences } = review('firewallRule', '--kind node-stop --rate 5/s --hold 10s --recovery 10s');
+    const { differences } = review('firewallRule', '--kind carrier-loss --rate 5/s --hold 10s --recovery 10s');
     assert.equal(
       differences[0].effects[0].sentence,
       'Without any failure, address 10.0.0.254 is now on several nodes.',
@@ -80,13 +79,18 @@ describe('chaos review of planted mistakes', function () {
     runReview(path(), `old.clab.yml new.clab.yml --rate 2/s --moments 1 ${options}`, 1);
 
   it('reports that no replica replaces a Redis primary that is cut off', () => {
-    const sentinel = { SENTINEL_WATCHES: '10.1.0.1', SENTINEL_SETTINGS: 'down-after-milliseconds 3000' };
+    // A sentinel wakes up more than ten times a second, so the lab has only one.
+    const sentinel = {
+      SENTINEL_WATCHES: '10.1.0.1',
+      SENTINEL_QUORUM: 1,
+      SENTINEL_SETTINGS: 'down-after-milliseconds 3000',
+    };
     for (const [side, settings] of Object.entries({ old: [], new: ['replica-priority 0'] })) {
-      const replica = redis({ ...sentinel, REDIS_FOLLOWS: '10.1.0.1' }, ...settings);
-      writeLan(join(path(), `${side}.clab.yml`), { a: redis(sentinel), b: replica, c: replica });
+      const replica = (env: object) => redis({ ...env, REDIS_FOLLOWS: '10.1.0.1' }, ...settings);
+      writeChain(join(path(), `${side}.clab.yml`), { a: redis({}), b: replica(sentinel), c: replica({}) });
     }
     const report = reviewRedis('--kind black-hole --hold 15s');
-    assert.deepEqual(listCases(report, 'worse'), ['black-hole sw~a']);
+    assert.deepEqual(listCases(report, 'worse'), ['black-hole a~b']);
     assert.match(report.differences[0].effects[0].sentence, /the database is now unreachable from [bc] until the link/);
     assertScenariosDiffer(path(), report.differences[0]);
   });

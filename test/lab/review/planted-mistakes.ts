@@ -12,57 +12,88 @@ export function edit(path: string, from: string, to: string): void {
 }
 
 /** Every VRRP advertisement is recorded on every link, which costs more CPU time than the test traffic. */
-function writeGatewayPair(directory: string): string {
-  cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
-  const lab = join(directory, 'gateway-pair.clab.yml');
-  for (const priority of [150, 100]) edit(lab, `${priority}, ADVERT: \${ADVERT:=0.3}`, `${priority}, ADVERT: 1`);
-  return lab;
+const ADVERT_S = 1;
+
+const ROUTERS = [1, 2, 3];
+const listPeers = (self: number) => ROUTERS.filter((other) => other !== self);
+const getNetwork = (self: number, peer: number) => `10.0.${Math.min(self, peer)}${Math.max(self, peer)}`;
+
+/** Writes three FRR routers. Interface ethN leads to router N, and `configure` returns the further lines of a router. */
+function writeTriangle(directory: string, configure: (self: number) => string[], hosts = {}, hostLinks = []): void {
+  mkdirSync(directory, { recursive: true });
+  for (const self of ROUTERS) {
+    const addresses = listPeers(self).map(
+      (peer) => `interface eth${peer}\n ip address ${getNetwork(self, peer)}.${self}/24`,
+    );
+    writeFileSync(join(directory, `r${self}.conf`), `${[...addresses, ...configure(self)].join('\n')}\n`);
+  }
+  const routers = ROUTERS.map((self) => [
+    `r${self}`,
+    { image: 'chaos/frr', binds: [`r${self}.conf:/etc/frr/frr.conf`] },
+  ]);
+  const links = ROUTERS.flatMap((a) =>
+    ROUTERS.slice(a).map((b) => ({ endpoints: [`r${a}:eth${b}`, `r${b}:eth${a}`] })),
+  );
+  writeLab(join(directory, 'triangle.clab.yml'), { ...Object.fromEntries(routers), ...hosts }, [
+    ...links,
+    ...hostLinks,
+  ]);
 }
 
 /** Each function writes a correct lab into a directory, and returns a function that plants the mistake in a copy. */
 export const PLANTED = {
+  /** A client behind r1 talks to the loopback address of r2. */
   ospfCost(directory: string) {
-    cpSync(join(LABS, 'ospf-square'), directory, { recursive: true });
-    return (copy: string) => {
-      cpSync(join(copy, 'frr.conf'), join(copy, 'r1.conf'));
-      edit(join(copy, 'r1.conf'), 'interface eth1\n', 'interface eth1\n ip ospf cost 100\n');
-      edit(join(copy, 'ospf-square.clab.yml'), '    r1:\n', '    r1:\n      binds: [r1.conf:/etc/frr/frr.conf:ro]\n');
-    };
+    const settings = ['area 0', 'network point-to-point', 'hello-interval 1', 'dead-interval 4'];
+    const addPassive = (name: string, address: string) => [
+      `interface ${name}\n ip address ${address}\n ip ospf area 0\n ip ospf passive`,
+    ];
+    const edges = { 1: addPassive('eth1', '10.0.1.1/24'), 2: addPassive('lo', '10.0.0.2/32'), 3: [] };
+    writeTriangle(
+      directory,
+      (self) => [
+        ...listPeers(self).flatMap((peer) => [`interface eth${peer}`, ...settings.map((each) => ` ip ospf ${each}`)]),
+        ...edges[self],
+        'router ospf',
+      ],
+      { client: { exec: ['ip address add 10.0.1.10/24 dev eth1', 'ip route replace default via 10.0.1.1'] } },
+      [{ endpoints: ['client:eth1', 'r1:eth1'] }],
+    );
+    return (copy: string) => edit(join(copy, 'r1.conf'), 'interface eth2\n', 'interface eth2\n ip ospf cost 100\n');
   },
 
   bgpNeighbor(directory: string) {
-    const pairs = [[1, 2], [1, 3], [2, 3]]; // prettier-ignore
-    mkdirSync(directory, { recursive: true });
-    for (const self of [1, 2, 3]) {
-      const peers = [1, 2, 3].filter((other) => other !== self);
-      const getNetwork = (peer: number) => `10.0.${Math.min(self, peer)}${Math.max(self, peer)}`;
-      const lines = [
-        ...(self === 3 ? [] : ['interface lo', ` ip address 10.0.0.${self}/32`]),
-        ...peers.flatMap((peer) => [`interface eth${peer}`, ` ip address ${getNetwork(peer)}.${self}/24`]),
-        ...[`router bgp 6500${self}`, ' no bgp ebgp-requires-policy', ' timers bgp 3 9'],
-        ...peers.map((peer) => ` neighbor ${getNetwork(peer)}.${peer} remote-as 6500${peer}`),
-        ...(self === 3 ? [] : [` network 10.0.0.${self}/32`]),
-      ];
-      writeFileSync(join(directory, `r${self}.conf`), `${lines.join('\n')}\n`);
-    }
-    const topology = {
-      defaults: { kind: 'linux', image: 'chaos/frr', binds: ['__clabNodeName__.conf:/etc/frr/frr.conf'] },
-      nodes: { r1: {}, r2: {}, r3: {} },
-      links: pairs.map(([a, b]) => ({ endpoints: [`r${a}:eth${b}`, `r${b}:eth${a}`] })),
-    };
-    writeFileSync(join(directory, 'triangle.clab.yml'), JSON.stringify({ name: 'triangle', topology }));
+    writeTriangle(directory, (self) => [
+      ...(self === 3 ? [] : ['interface lo', ` ip address 10.0.0.${self}/32`]),
+      ...[`router bgp 6500${self}`, ' no bgp ebgp-requires-policy', ' timers bgp 3 9'],
+      ...listPeers(self).map((peer) => ` neighbor ${getNetwork(self, peer)}.${peer} remote-as 6500${peer}`),
+      ...(self === 3 ? [] : [` network 10.0.0.${self}/32`]),
+    ]);
     return (copy: string) => edit(join(copy, 'r3.conf'), ' neighbor 10.0.23.2 remote-as 65002\n', '');
   },
 
   vrrpPriority(directory: string) {
-    writeGatewayPair(directory);
+    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+    for (const priority of [150, 100]) {
+      edit(
+        join(directory, 'gateway-pair.clab.yml'),
+        `${priority}, ADVERT: \${ADVERT:=0.3}`,
+        `${priority}, ADVERT: ${ADVERT_S}`,
+      );
+    }
     return (copy: string) => edit(join(copy, 'gateway-pair.clab.yml'), 'PRIORITY: 150', 'PRIORITY: 50');
   },
 
+  /** The two routers are enough for a mistake that shows without any failure. */
   firewallRule(directory: string) {
-    const lab = writeGatewayPair(directory);
-    edit(lab, 'image: chaos/keepalived', 'image: chaos/firewall');
-    edit(lab, '      binds:\n', '      binds:\n        - nftables.conf:/etc/nftables.conf:ro\n');
+    cpSync(join(LABS, 'gateway-pair/keepalived.conf'), join(directory, 'keepalived.conf'));
+    const toRouter = (host: number, priority: number) => ({
+      image: 'chaos/firewall',
+      env: { PRIORITY: priority, ADVERT: ADVERT_S },
+      binds: ['nftables.conf:/etc/nftables.conf:ro', 'keepalived.conf:/etc/keepalived/keepalived.conf:ro'],
+      exec: [`ip address add 10.0.0.${host}/24 dev eth1`],
+    });
+    writePair(join(directory, 'pair.clab.yml'), { r1: toRouter(1, 150), r2: toRouter(2, 100) });
     const rules =
       'table inet filter {\n chain input {\n  type filter hook input priority 0\n  tcp dport 23 drop\n }\n}\n';
     writeFileSync(join(directory, 'nftables.conf'), rules);
@@ -102,10 +133,12 @@ export function writeScriptedFailover(file: string, script: string): void {
     `ip route add 10.9.0.${peer} via 10.0.1.${peer}`,
   ];
   const sysctls = { 'net.ipv4.ip_forward': 1, 'net.ipv4.conf.all.ignore_routes_with_linkdown': 1 };
-  const watch = 'sleep 10; while sleep 1 && grep -q 1 /sys/class/net/eth1/carrier; do :; done';
+  // Starting a program each second would be expensive, so `read -t` waits on an empty pipe.
+  const isUp = 'read up </sys/class/net/eth1/carrier && ((up))';
+  const watch = `mkfifo /tmp/empty; sleep 10; while read -t 1 <>/tmp/empty; ${isUp}; do :; done`;
   const failover = script.replaceAll('backup', 'ip route replace 10.9.0.2 via 10.0.2.2');
   const nodes = {
-    a: { sysctls, exec: configure(1, 2), cmd: `sh -c '${watch}; ${failover}; sleep infinity'` },
+    a: { sysctls, exec: configure(1, 2), cmd: `bash -c '${watch}; ${failover}; sleep infinity'` },
     b: { sysctls, exec: [...configure(2, 1), 'ip route add 10.9.0.1 via 10.0.2.1 metric 10'] },
   };
   writeLab(
@@ -119,6 +152,17 @@ export function writeScriptedFailover(file: string, script: string): void {
 export function writeLan(file: string, hosts: Record<string, object>, switchCommands: string[] = []): void {
   const links = Object.keys(hosts).map((name, i) => ({ endpoints: [`sw:eth${i + 1}`, `${name}:eth1`] }));
   writeLab(file, { ...addAddresses(hosts), sw: { image: 'chaos/bridge', exec: switchCommands } }, links);
+}
+
+/** Writes a lab in which host `b` bridges between the hosts `a` and `c`. */
+export function writeChain(file: string, { a, b, c }: Record<'a' | 'b' | 'c', object>): void {
+  const exec = [
+    'ip link add br0 up type bridge',
+    ...['eth1', 'eth2'].map((name) => `ip link set ${name} master br0`),
+    'ip address add 10.1.0.2/24 dev br0',
+  ];
+  const links = [{ endpoints: ['a:eth1', 'b:eth1'] }, { endpoints: ['b:eth2', 'c:eth1'] }];
+  writeLab(file, addAddresses({ a, b: { ...b, exec }, c }), links);
 }
 
 /** Writes a lab in which one link joins two hosts. It has the fewest failures to try. */
