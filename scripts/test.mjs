@@ -20,6 +20,7 @@ const settings = require('../.mocharc.cjs');
 const { timeoutFor } = require('./test-timeouts.cjs');
 const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
 const CPU_TIME_MODULE = fileURLToPath(new URL('cpu-time.mjs', import.meta.url));
+const WARM_CHAOS_MODULE = fileURLToPath(new URL('../test/lab/run/warm-chaos.ts', import.meta.url));
 const USAGE = `Usage: npm run test:all -- [SUITE | FILE]... [--except SUITE | FILE]...
 docs/contributing/testing.md lists the suites. For --grep and the other options of mocha, use: npx mocha FILE`;
 const CPUS = availableParallelism();
@@ -64,17 +65,15 @@ function selectParts() {
 
 /** @returns the number of failed tests */
 async function runAll() {
-  let failed = 0;
-  // A mocha run has only one title pattern, so each tag gets its own pass.
-  for (const tag of [undefined, ...TAGS]) {
-    const files = parts.filter((part) => part.tag === tag).map(({ file }) => file);
-    failed += await runPass(files, tag);
-  }
+  const listFiles = (tag) => parts.filter((part) => part.tag === tag).map(({ file }) => file);
+  // A mocha run has only one title pattern, so each tag gets its own pass. The slow tests fill the end of the first one.
+  let failed = await runPass(listFiles(undefined), undefined, listFiles('slow'));
+  for (const tag of TAGS.filter((each) => each !== 'slow')) failed += await runPass(listFiles(tag), tag);
   return failed;
 }
 
 /** @returns the number of failed tests */
-async function runPass(files, tag) {
+async function runPass(files, tag, slowFiles = []) {
   const [fast, quick, realTime, warp, browser] = ['fast', 'quick', 'real-time', 'warp', 'browser'].map((suite) =>
     files.filter((file) => getFileSuite(file) === suite),
   );
@@ -85,9 +84,11 @@ async function runPass(files, tag) {
     run(quick, fast.length > 0 ? Math.ceil(CPUS / 2) : CPUS, { tag, forbidPending: true }),
   ]);
   const { realTimeRun, warpRuns } = await startLabs(realTime, warp, tag);
-  // The browser tests start as soon as one CPU has no more labs to run.
+  // The other tests start as soon as one CPU has no more labs to run.
   await Promise.all([realTimeRun, Promise.race(warpRuns)]);
-  const rest = await Promise.all([realTimeRun, ...warpRuns, run(browser, Math.min(CPUS, 2), { tag })]);
+  const browserRun = run(browser, Math.min(CPUS, 2), { tag });
+  const slowRun = browserRun.then(() => run(slowFiles, CPUS, { tag: 'slow' }));
+  const rest = await Promise.all([realTimeRun, ...warpRuns, browserRun, slowRun]);
   await removePriorityGroup();
   return [...first, ...rest].reduce((sum, count) => sum + count);
 }
@@ -132,7 +133,7 @@ async function run(files, jobs, { tag, ...options }) {
     forbidOnly: true,
     forbidPending: settings['forbid-pending'],
     ...options,
-    require: [CPU_TIME_MODULE, ...(options.require ?? [])],
+    require: [WARM_CHAOS_MODULE, CPU_TIME_MODULE, ...(options.require ?? [])],
   });
   mocha.parallelMode(true);
   for (const file of files) mocha.addFile(file);

@@ -14,7 +14,15 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'], LANG: 'C.UTF-8' };
+export interface CliOptions {
+  readonly env?: Readonly<NodeJS.ProcessEnv>;
+  readonly input?: string;
+  /** Stops a hanging command before the test times out. */
+  readonly timeoutMs?: number;
+}
+
+export const DEFAULT_TIMEOUT_MS = 100_000;
+export const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'], LANG: 'C.UTF-8' };
 
 /**
  * Runs the built CLI in a new process. Starting a process takes hundreds of times longer than most commands, so use
@@ -23,18 +31,13 @@ const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'], LANG
 export function chaos(
   argv: readonly string[],
   cwd: string = tmpdir(),
-  {
-    env = {},
-    input,
-    timeoutMs = 100_000,
-  }: { env?: Readonly<Record<string, string>>; input?: string; timeoutMs?: number } = {},
+  { env = {}, input, timeoutMs = DEFAULT_TIMEOUT_MS }: CliOptions = {},
 ): CliResult {
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], {
     cwd,
     env: { ...environment, ...env },
     ...(input !== undefined && { input }),
     encoding: 'utf8',
-    // Stop a hanging command before the test times out.
     timeout: timeoutMs,
   });
   return { code: status, stdout, stderr };

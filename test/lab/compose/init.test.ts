@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { REDIS_IMAGES } from './redis-image.ts';
 import { useTestImages } from './test-images.ts';
@@ -9,7 +9,7 @@ import { useTestImages } from './test-images.ts';
 describe('the scenario that chaos init writes for a Compose file', () => {
   const directory = useTempDirectory();
   const store = useTestImages({ ...REDIS_IMAGES, 'box:1': {} });
-  const run = (...argv) => chaos(argv, directory.path(), { env: store().env });
+  const run = (...argv) => warmChaos(argv, directory.path(), { env: store().env });
 
   function init(db, others = {}) {
     const project = { name: 'shop', services: { db: { image: 'redis:7', ...db }, ...others } };

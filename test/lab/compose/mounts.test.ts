@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { SEED } from '../run/chaos-run.ts';
 import { useTestImages } from './test-images.ts';
@@ -115,7 +115,7 @@ describe('the storage of a Compose lab', () => {
     }));
     writeFileSync(join(project(), `${name}.yml`), JSON.stringify({ name, lab: compose, timeline, recovery: '1s' }));
     const argv = ['run', `${name}.yml`, '--kernel', kernel, '--seed', SEED, '--out', `reports/${name}`];
-    const { code, stdout, stderr } = chaos(argv, project(), { env: store().env });
+    const { code, stdout, stderr } = warmChaos(argv, project(), { env: store().env });
     const directory = join(project(), 'reports', name);
     const assertOutputs = () => {
       assert.equal(code, 0, stdout + stderr);
@@ -164,7 +164,7 @@ describe('the storage of a Compose lab', () => {
       ['db', 'cat /data/kept /data/lost 2>/dev/null; true', 'x'],
     ]);
     assertOutputs();
-    const { code, stdout, stderr } = chaos(['replay', directory], project(), { env: store().env });
+    const { code, stdout, stderr } = warmChaos(['replay', directory], project(), { env: store().env });
     assert.equal(code, 0, stdout + stderr);
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { assertRunPassed } from '../run/assert-run-passed.ts';
 import { SEED } from '../run/chaos-run.ts';
@@ -67,7 +67,7 @@ describe('the networks of a Compose lab', () => {
     writeFileSync(join(path(), 'compose.yaml'), compose);
     writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
     const argv = ['run', `${name}.yml`, '--kernel', 'embedded', '--seed', SEED, '--out', name];
-    const { code, stdout, stderr } = chaos(argv, path(), { env: store().env });
+    const { code, stdout, stderr } = warmChaos(argv, path(), { env: store().env });
     const read = (file) => readFileSync(join(path(), name, file), 'utf8');
     assert.ok(code !== null && code < 3, stdout + stderr);
     return { code, output: stdout + stderr, report: JSON.parse(read('report.json')), read };

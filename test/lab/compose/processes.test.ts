@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { SEED } from '../run/chaos-run.ts';
 import { useTestImages } from './test-images.ts';
 
@@ -97,7 +97,7 @@ describe('the processes of a Compose lab', function () {
     writeLab(services);
     writeFileSync(join(path(), `${name}.yml`), `name: ${name}\nlab: compose.yaml\n${scenario}`);
     const argv = ['run', `${name}.yml`, '--seed', SEED, '--out', name, ...options];
-    const { code, stdout, stderr } = chaos(argv, path(), { env: store().env, timeoutMs: 500_000 });
+    const { code, stdout, stderr } = warmChaos(argv, path(), { env: store().env, timeoutMs: 500_000 });
     const runName = readdirSync(join(path(), name)).find((each) => each.includes(`-${name}-`)) ?? '';
     const read = (file) => readFileSync(join(path(), name, runName, file), 'utf8');
     return { code, output: stdout + stderr, read, directory: join(name, runName) };
@@ -170,7 +170,7 @@ describe('the processes of a Compose lab', function () {
     });
 
     it('replays identically', () => {
-      assert.match(chaos(['replay', result.directory], path(), { env: store().env }).stdout, /identical/);
+      assert.match(warmChaos(['replay', result.directory], path(), { env: store().env }).stdout, /identical/);
     });
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { SEED } from '../run/chaos-run.ts';
 import { useTestImages } from './test-images.ts';
@@ -29,7 +29,7 @@ describe('what servers expect of a Compose lab', function () {
       JSON.stringify({ name: 'test', lab: 'compose.yaml', timeline, recovery: '1s' }),
     );
     const argv = ['run', 'test.yml', '--seed', SEED, '--out', 'out', '--clock', 'warp'];
-    const { code, stdout, stderr } = chaos(argv, path(), { env: store().env, timeoutMs: 500_000 });
+    const { code, stdout, stderr } = warmChaos(argv, path(), { env: store().env, timeoutMs: 500_000 });
     return { code, output: stdout + stderr };
   };
   const readLog = (node, name = 'cmd') =>

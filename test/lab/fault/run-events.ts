@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -8,7 +7,8 @@ import { globSync } from 'tinyglobby';
 import type { NodeFaultEvent, RunEvent } from '../../../src/model/events/events.ts';
 import type { RunFile } from '../../../src/experiment/run-file/run-file.ts';
 import type { JournalEntry } from '../../../src/lab/undo/journal.ts';
-import { SEED } from '../run/chaos-run.ts';
+import { RUN_OPTIONS, SEED } from '../run/chaos-run.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
@@ -35,12 +35,8 @@ export class RunEvents {
       const file = typeof scenario === 'object' ? scenarioPath : join(root, 'test/lab/fault', scenario);
       const seed = extraArgs.includes('--seed') ? [] : ['--seed', SEED];
       const runFlags = ['--kernel', 'embedded', '--clock', 'warp', ...seed];
-      const argv = [join(root, 'dist/cli/main.js'), 'run', file, ...runFlags, '--quiet', '--out', out];
-      const result = spawnSync(process.execPath, [...argv, ...extraArgs], {
-        cwd: root,
-        encoding: 'utf8',
-      });
-      this.exitCode = result.status;
+      const result = warmChaos(['run', file, ...runFlags, '--quiet', '--out', out, ...extraArgs], root, RUN_OPTIONS);
+      this.exitCode = result.code;
       this.output = result.stdout + result.stderr;
       assert.ok(existsSync(join(out, 'events.ndjson')), this.output);
       const readText = (name: string): string => readFileSync(join(out, name), 'utf8');

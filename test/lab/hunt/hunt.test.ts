@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts';
 import { readHistory } from '../../../src/orchestration/runner/history/read-history.ts';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { MAIN, useQueueTestbed, waitFor, writeScenario } from '../queue/queue-testbed.ts';
 import { formatShortHunt, getHuntResult, SHORT_HUNT_OPTIONS } from './short-hunt.ts';
@@ -22,7 +22,7 @@ describe('chaos hunt', function () {
 
   function run(commandLine: string, expectedCode: number): string {
     // One hunt starts dozens of labs.
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), path(), { timeoutMs: 500_000 });
+    const { code, stdout, stderr } = warmChaos(commandLine.split(' '), path(), { timeoutMs: 500_000 });
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout + stderr;
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { writeNetlabDirectory } from '../../unit/input/netlab/netlab-directory.ts';
 
@@ -11,7 +11,7 @@ describe('the scenario that chaos init writes for a network lab', () => {
   const write = (name, text) => writeFileSync(join(path(), name), text);
 
   function run(expectedCode, ...argv) {
-    const { code, stdout, stderr } = chaos(argv, path(), { timeoutMs: 500_000 });
+    const { code, stdout, stderr } = warmChaos(argv, path(), { timeoutMs: 500_000 });
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout + stderr;
   }

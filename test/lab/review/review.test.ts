@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { waitFor } from '../queue/queue-testbed.ts';
 import { edit, PLANTED, writeLab, writeLan, writePair, writeScriptedFailover } from './planted-mistakes.ts';
@@ -51,7 +51,7 @@ describe('chaos review', function () {
     assert.equal(JSON.parse(read('chaos-review.json')).outcome, 'inconclusive');
     const recordedCount = listRecordedRuns().length;
 
-    const { code, stderr } = chaos(args, path(), { timeoutMs: 1_500_000 });
+    const { code, stderr } = warmChaos(args, path(), { timeoutMs: 1_500_000 });
     const report = JSON.parse(read('chaos-review.json'));
     assert.equal(code, 1, stderr);
     assert.ok(stderr.includes(`resuming: the results of ${recordedCount} runs are known`), stderr);
@@ -114,7 +114,7 @@ describe('chaos review', function () {
     assert.ok(first.outage < 3500, first.sentence);
     // Each flow uses exactly one of the two members.
     assert.equal(Math.round(100 * (first.hitRatio + second.hitRatio)), 100);
-    assert.equal(chaos(['run', `out/${first.scenarioFile}`, '--quiet'], path()).code, 1);
+    assert.equal(warmChaos(['run', `out/${first.scenarioFile}`, '--quiet'], path()).code, 1);
   });
 
   it('adds a late second outage to the first one at its worst moment', () => {

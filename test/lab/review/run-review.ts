@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 
 /** Runs a review into `out`, and returns its result. */
 export function runReview(directory: string, args: string, expectedCode: number) {
-  const { code, stdout, stderr } = chaos(`review ${args} --out out`.split(' '), directory, { timeoutMs: 1_500_000 });
+  const { code, stdout, stderr } = warmChaos(`review ${args} --out out`.split(' '), directory, {
+    timeoutMs: 1_500_000,
+  });
   assert.equal(code, expectedCode, stdout + stderr);
   return JSON.parse(readFileSync(join(directory, 'out/chaos-review.json'), 'utf8'));
 }
@@ -19,6 +21,8 @@ export function listCases({ differences }, change: string): string[] {
 }
 
 export function assertScenariosDiffer(directory: string, { scenarioFiles, change }): void {
-  const codes = ['old', 'new'].map((side) => chaos(['run', `out/${scenarioFiles[side]}`, '--quiet'], directory).code);
+  const codes = ['old', 'new'].map(
+    (side) => warmChaos(['run', `out/${scenarioFiles[side]}`, '--quiet'], directory).code,
+  );
   assert.deepEqual(codes, change === 'better' ? [1, 0] : [0, 1], scenarioFiles.new);
 }

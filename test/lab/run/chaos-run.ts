@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { globSync } from 'tinyglobby';
+import { warmChaosRun } from './warm-chaos.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
@@ -34,17 +34,18 @@ export interface ChaosRunResult {
 /** The seed of test runs. Tests must also pass with other values, such as CHAOS_TEST_SEED=2. */
 export const SEED = process.env['CHAOS_TEST_SEED'] ?? '1';
 
+/** A run gets the whole environment of the tests. Its time limit is above those of the tests. */
+export const RUN_OPTIONS = { env: process.env, timeoutMs: 3_600_000 };
+
 /** Calls `chaos run` through the built CLI, reads the run directories, and removes them. */
 export async function chaosRun(...args: readonly string[]): Promise<ChaosRunResult> {
   const out = mkdtempSync(join(tmpdir(), 'chaos-test-'));
   try {
     const seed = args.some((arg) => /^--seeds?$/u.test(arg)) ? [] : ['--seed', SEED];
-    const run = [join(root, 'dist/cli/main.js'), 'run', ...args, ...seed];
-    const argv = [...run, '--quiet', '--out', out];
-    const { code, output } = await execute(argv);
+    const { code, stdout, stderr } = await warmChaosRun([...args, ...seed, '--quiet', '--out', out], root, RUN_OPTIONS);
     return {
-      code,
-      output,
+      code: code ?? -1,
+      output: stdout + stderr,
       reports: readReports(out),
       logs: readLogs(out),
       serviceLogs: readFiles(join(out, 'logs'), '*/*.log'),
@@ -53,15 +54,6 @@ export async function chaosRun(...args: readonly string[]): Promise<ChaosRunResu
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
-}
-
-function execute(argv: readonly string[]): Promise<{ code: number; output: string }> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, argv, { cwd: root, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
-      const code = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
-      resolve({ code, output: stdout + stderr });
-    });
-  });
 }
 
 function readReports(directory: string): readonly TestReport[] {

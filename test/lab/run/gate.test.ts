@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from './warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const makeScenario = (within: string, during: string) => `name: cut
@@ -22,7 +22,7 @@ describe('chaos run --gate and --last-failed', () => {
   const edit = (within: string, during = 'cut') => writeFileSync(join(path(), 'cut.yml'), makeScenario(within, during));
 
   function run(commandLine: string, expectedCode: number): string {
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), path());
+    const { code, stdout, stderr } = warmChaos(commandLine.split(' '), path());
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout + stderr;
   }

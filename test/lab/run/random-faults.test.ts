@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readStoredReport } from '../../../src/orchestration/runner/directory/run-summary.ts';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from './warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 // The seed alone decides when the bursts come. Seed 2 has none in this step, and seed 4 has one.
@@ -22,7 +22,7 @@ describe('a batch in which a burst loss had no burst', () => {
   const { path } = useTempDirectory();
 
   function run(commandLine: string, expectedCode: number): string {
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), path());
+    const { code, stdout, stderr } = warmChaos(commandLine.split(' '), path());
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout;
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readStoredReport } from '../../../src/orchestration/runner/directory/run-summary.ts';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from './warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 
 const SCENARIO = `name: cut
@@ -27,7 +27,7 @@ describe('reached, and windows that do not name a step', () => {
   const read = (name: string): string => readFileSync(join(path(), name), 'utf8');
 
   function run(commandLine: string, expectedCode: number): string {
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), path());
+    const { code, stdout, stderr } = warmChaos(commandLine.split(' '), path());
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout;
   }

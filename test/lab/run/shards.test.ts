@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { readHistory } from '../../../src/orchestration/runner/history/read-history.ts';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from './warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { writeScenario } from '../queue/queue-testbed.ts';
 
@@ -25,7 +25,7 @@ describe('chaos run --shard and chaos merge', () => {
   let original: string;
 
   function run(commandLine: string, expectedCode = 0, cwd = path()): string {
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), cwd);
+    const { code, stdout, stderr } = warmChaos(commandLine.split(' '), cwd);
     assert.equal(code, expectedCode, stdout + stderr);
     return stderr + stdout;
   }

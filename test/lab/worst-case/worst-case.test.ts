@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run as runFile } from '../../../dist/index.js';
-import { chaos } from '../../cli/chaos.ts';
+import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { CASES } from './cases.ts';
 
@@ -20,7 +20,7 @@ describe('chaos run --worst-case', () => {
   function run(scenario: object, expectedCode: number, options = '--out run', env = {}) {
     writeFileSync(join(path(), 'test.yml'), JSON.stringify(scenario));
     const argv = ['run', './test.yml', '--worst-case', ...options.split(' ')];
-    const { code, stdout, stderr } = chaos(argv, path(), { env });
+    const { code, stdout, stderr } = warmChaos(argv, path(), { env });
     assert.equal(code, expectedCode, stdout + stderr);
     return stdout + stderr;
   }
@@ -38,7 +38,7 @@ describe('chaos run --worst-case', () => {
     assert.match(output, /cut .* ping\.answered = false for 3\.6\d? s/u);
     assert.deepEqual(listOutcomes(), { takeover: 'fail', loose: 'pass', 'fixed window': 'pass' });
     assert.ok(!existsSync(join(path(), 'run/frames.bin')));
-    assert.match(chaos(['replay', 'run'], path()).stdout, /identical/u);
+    assert.match(warmChaos(['replay', 'run'], path()).stdout, /identical/u);
     const { digest, worstCase } = readReport();
     run({ ...VRRP, expect }, 1, '--out run --frames', { CHAOS_CHECKPOINTS: 'off' });
     assert.ok(existsSync(join(path(), 'run/frames.bin')));
@@ -113,7 +113,7 @@ describe('chaos run --worst-case', () => {
       compare: { baseline: 'loose' },
     };
     assert.match(run(scenario, 1, '--out batch'), /1 of 2 runs/u);
-    const { code, stdout, stderr } = chaos(['run', '--last-failed', '--out', 'batch'], path());
+    const { code, stdout, stderr } = warmChaos(['run', '--last-failed', '--out', 'batch'], path());
     assert.equal(code, 1, stdout + stderr);
     assert.deepEqual(stderr.match(/\w+-1: searching/gu), ['tight-1: searching']);
   });

@@ -41,10 +41,10 @@ describe('tests that tolerate a slow host @slow', () => {
       writeFileSync(projectPath(file), '');
     }
     const copied = ['package.json', '.mocharc.cjs', 'test/slow-host.ts', 'test/lab/run/assert-run-passed.ts'];
-    for (const path of [...copied, 'scripts']) {
+    for (const path of [...copied, 'test/lab/run/warm-chaos.ts', 'test/cli/chaos.ts', 'scripts']) {
       cpSync(join(root, path), projectPath(path), { recursive: true });
     }
-    for (const path of ['node_modules', 'src']) symlinkSync(join(root, path), projectPath(path));
+    for (const path of ['node_modules', 'src', 'dist']) symlinkSync(join(root, path), projectPath(path));
     const files = outcomes.map((outcome, index) => {
       writeFileSync(projectPath(`test/lab/${index}.test.ts`), testFile(outcome));
       return `test/lab/${index}.test.ts`;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { chaos } from '../../../cli/chaos.ts';
+import { warmChaos } from '../../run/warm-chaos.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 import { SEED } from '../../run/chaos-run.ts';
 import { createTestImages, type TestImage } from '../test-images.ts';
@@ -28,9 +29,13 @@ export const at = (moment, ...conditions) =>
 /** Returns a function that runs a scenario against a Compose project, and asserts that no report shows a password. */
 export function useProjectRunner() {
   const directory = useTempDirectory();
+  // The tests share their store, because copying a built-in image into it costs as much as a short run.
+  let cache: string;
+  before(() => (cache = mkdtempSync(join(tmpdir(), 'chaos-test-images-'))));
+  after(() => rmSync(cache, { recursive: true, force: true }));
   return async ({ images, compose, files = {}, scenario, flags = [] }: Project) => {
     const toPath = (name: string): string => join(directory.path(), name);
-    const { env } = await createTestImages(toPath('cache'), images);
+    const { env } = await createTestImages(cache, images);
     for (const [name, text] of Object.entries({
       ...files,
       'compose.yaml': JSON.stringify({ name: 'shop', ...compose }),
@@ -40,7 +45,7 @@ export function useProjectRunner() {
       writeFileSync(toPath(name), text);
     }
     const argv = ['run', 'scenario.yml', '--seed', SEED, '--out', 'run', ...flags];
-    const { code, stdout, stderr } = chaos(argv, directory.path(), { env, timeoutMs: 500_000 });
+    const { code, stdout, stderr } = warmChaos(argv, directory.path(), { env, timeoutMs: 500_000 });
     const output = stdout + stderr;
     assert.ok(code < 3, output);
     const read = (name: string): string => readFileSync(toPath(`run/${name}`), 'utf8');
@@ -57,7 +62,7 @@ export function useProjectRunner() {
       screen: stdout.replaceAll(/\s+/gu, ' '),
       events,
       read,
-      replay: () => chaos(['replay', 'run'], directory.path(), { env, timeoutMs: 500_000 }),
+      replay: () => warmChaos(['replay', 'run'], directory.path(), { env, timeoutMs: 500_000 }),
     };
   };
 }

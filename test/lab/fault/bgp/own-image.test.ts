@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { chaos } from '../../../cli/chaos.ts';
+import { warmChaos } from '../../run/warm-chaos.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 import { useTestImages } from '../../compose/test-images.ts';
 
@@ -35,7 +35,10 @@ describe('FRR that a script starts in a third-party image', function () {
 
   function run(commandLine: string, scenario: object): void {
     write('scenario.yml', { ...SCENARIO, ...scenario });
-    const { code, stdout, stderr } = chaos(commandLine.split(' '), path(), { env: getStore().env, timeoutMs: 500_000 });
+    const { code, stdout, stderr } = warmChaos(commandLine.split(' '), path(), {
+      env: getStore().env,
+      timeoutMs: 500_000,
+    });
     assert.equal(code, 0, stdout + stderr);
   }
 

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Report, ReportCheck } from '../../../../src/results/report/report.ts';
-import { SEED } from '../../run/chaos-run.ts';
+import { RUN_OPTIONS, SEED } from '../../run/chaos-run.ts';
+import { warmChaos } from '../../run/warm-chaos.ts';
 import { prepareSdks } from './sdks.ts';
 
 const here = dirname(fileURLToPath(import.meta.url));
-const cli = join(here, '../../../../dist/cli/main.js');
 
 /** Runs a scenario in a lab whose nodes have the SDKs and the test programs. */
 export class SdkRun {
@@ -57,11 +56,8 @@ export class SdkRun {
   }
 
   #chaos(...args: readonly string[]): { status: number | null; output: string } {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [cli, ...args], {
-      cwd: this.#directory,
-      encoding: 'utf8',
-    });
-    return { status, output: stdout + stderr };
+    const { code, stdout, stderr } = warmChaos(args, this.#directory, RUN_OPTIONS);
+    return { status: code, output: stdout + stderr };
   }
 }
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { RUN_OPTIONS } from '../../run/chaos-run.ts';
+import { warmChaos } from '../../run/warm-chaos.ts';
 
 const resolvePath = (path) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -12,9 +14,8 @@ export const RESOLUTION_S = 0.01;
 const FIN_OR_RST = 0x05;
 
 function runChaos(...args) {
-  const argv = [resolvePath('../../../../dist/cli/main.js'), ...args, '--quiet'];
-  const { status, stdout, stderr } = spawnSync(process.execPath, argv, { encoding: 'utf8' });
-  assert.equal(status, 0, stdout + stderr);
+  const { code, stdout, stderr } = warmChaos([...args, '--quiet'], process.cwd(), RUN_OPTIONS);
+  assert.equal(code, 0, stdout + stderr);
 }
 
 /**

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { chaos } from '../../../cli/chaos.ts';
+import { warmChaos } from '../warm-chaos.ts';
 import { SEED } from '../chaos-run.ts';
 
 /** Asks whether a quantity is at most a limit. */
@@ -43,7 +43,7 @@ function runScenario(scenario, env) {
     // A run writes a lock file next to its lab.
     cpSync(fileURLToPath(new URL('labs', import.meta.url)), directory, { recursive: true });
     writeFileSync(file, JSON.stringify({ name: 'known-answers', ...scenario }, null, 1));
-    const { stderr } = chaos(
+    const { stderr } = warmChaos(
       ['run', file, '--kernel', 'embedded', '--seed', SEED, '--quiet', '--out', out],
       directory,
       { env, timeoutMs: 550_000 },
