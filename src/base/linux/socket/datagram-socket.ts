@@ -1,6 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { IpFamily } from '../../net/ip-address.ts';
+import { canonicalAddress, type IpFamily } from '../../net/ip-address.ts';
+import { formatIpBytes } from '../rtnetlink/address.ts';
 import { libc, SystemCallError } from '../syscall/libc.ts';
 import { replaceDescriptor } from '../syscall/namespaces.ts';
 import { bindToVrf, openClientSocket } from './node-socket.ts';
@@ -12,7 +13,7 @@ import {
   type SocketEndpoints,
   type SocketNamespace,
 } from './socket-address.ts';
-import { SO, SOCK, setReceiveBuffer, setSocketOption } from './socket-options.ts';
+import { AF, SO, SOCK, SOL, setReceiveBuffer, setSocketOption } from './socket-options.ts';
 
 /** Datagram sockets in a node's network namespace. Sending from a node needs only a file descriptor, not a process. */
 
@@ -25,6 +26,8 @@ const IPPROTO_ICMP = { ipv4: 1, ipv6: 58 } as const;
 const NO_ROUTE_CODES = ['ENETUNREACH', 'EHOSTUNREACH', 'EADDRNOTAVAIL', 'ENODEV', 'EINVAL', 'EACCES'];
 /** The error code of bind(2) for a socket that is already bound. See ip(7). */
 const ALREADY_BOUND = 'EINVAL';
+/** The size of struct sockaddr_in6, which is the larger one. */
+const SOCKADDR_BYTES = 28;
 /** Holds half a second of traffic at 10,000 packets/s. The kernel charges 768 bytes for a small packet. */
 export const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
 /**
@@ -155,9 +158,33 @@ export function bindDatagramSocket(fd: number, endpoints: SocketEndpoints): bool
   const { target, source, sourcePort = 0 } = endpoints;
   return findsRoute(() => {
     bindToVrf(fd, endpoints);
-    const from = source ?? anyAddress(target.family);
-    if (source !== undefined || sourcePort !== 0) bindOnce(fd, encodeSockaddr(from, sourcePort));
+    const from = encodeSockaddr(source ?? anyAddress(target.family), sourcePort);
+    // A packet that is sent first, as after a restart of the node, binds the socket to a random port. Only such a port
+    // changes when the socket is disconnected.
+    for (let previousPort = -1; ; disconnectDatagramSocket(fd)) {
+      const { address, port } = readLocalEndpoint(fd);
+      const hasSource = source === undefined || address === canonicalAddress(source.address);
+      if ((hasSource && [0, port].includes(sourcePort)) || port === previousPort || tryBind(fd, from)) return;
+      previousPort = readLocalEndpoint(fd).port;
+    }
   });
+}
+
+/** Makes a socket forget the source address and port that the kernel has chosen. See AF_UNSPEC in connect(2). */
+export function disconnectDatagramSocket(fd: number): void {
+  // The kernel also forgets the interface or VRF.
+  const index = Buffer.alloc(4);
+  libc.getsockopt(fd, SOL.SOCKET, SO.BINDTOIFINDEX, index, Buffer.of(index.length, 0, 0, 0));
+  const unspecified = Buffer.alloc(SOCKADDR_BYTES);
+  libc.connect(fd, unspecified, unspecified.length);
+  setSocketOption(fd, SO.BINDTOIFINDEX, index.readInt32LE());
+}
+
+export function readLocalEndpoint(fd: number): { readonly address: string; readonly port: number } {
+  const bytes = Buffer.alloc(SOCKADDR_BYTES);
+  libc.getsockname(fd, bytes, Buffer.of(bytes.length, 0, 0, 0));
+  const address = bytes.readUInt16LE(0) === AF.INET ? bytes.subarray(4, 8) : bytes.subarray(8, 24);
+  return { address: formatIpBytes(address), port: bytes.readUInt16BE(2) };
 }
 
 function findsRoute(call: () => void): boolean {
@@ -170,11 +197,14 @@ function findsRoute(call: () => void): boolean {
   }
 }
 
-function bindOnce(fd: number, address: Buffer): void {
+/** Returns false if the socket is already bound. */
+function tryBind(fd: number, address: Buffer): boolean {
   try {
     libc.bind(fd, address, address.length);
+    return true;
   } catch (error) {
-    if (!(error instanceof SystemCallError) || error.code !== ALREADY_BOUND) throw error;
+    if (error instanceof SystemCallError && error.code === ALREADY_BOUND) return false;
+    throw error;
   }
 }
 

@@ -73,6 +73,7 @@ export const startIcmp: StartProbe<IcmpParams> = (params, ok, context) => {
     }),
     to: target.address,
     connect: group?.connect ?? (() => (routeTester === undefined ? connect(path) : testRoute(routeTester))),
+    routedPath: testsSize && !group && !path.source ? path : undefined,
     destination: routeTester && encodeSockaddr(target, 0),
     group,
     ...(hasSeveralResponders && { reportsSources: true }),

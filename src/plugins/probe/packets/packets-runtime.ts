@@ -4,6 +4,7 @@ import { attempt } from '../../../base/errors/catch-error.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { ConnectResult, NodeSocket, PrepareSocket } from '../../../base/linux/socket/datagram-socket.ts';
 import { markReassembled, setPathMtuDiscovery } from '../../../base/linux/socket/ip-options.ts';
+import type { SocketEndpoints } from '../../../base/linux/socket/socket-address.ts';
 import type { IpFamily } from '../../../base/net/ip-address.ts';
 import type { StartedLab, StartedNode } from '../../../lab/drivers/lab.ts';
 import { getSampleIntervalNs } from '../../observe/sample-interval.ts';
@@ -18,7 +19,8 @@ import { FlowPublisher, SEND_OFFSET_NS, type FlowOptions } from './flow-runtime.
 import type { GroupConnection } from './group-runtime.ts';
 import { FLOW_BYTES, MIN_PACKET_BYTES } from './packets.ts';
 import { listReceiverFlows, type ReceiversParams } from './receivers.ts';
-import { retryAfterRestart } from './restart-runtime.ts';
+import { RETRY_INTERVAL_NS, retryAfterRestart } from './restart-runtime.ts';
+import { RouteSource } from './source-address-runtime.ts';
 import { getResultDelayNs } from './tracker-runtime.ts';
 
 /**
@@ -36,6 +38,8 @@ export interface PacketStream
   readonly to: string;
   /** Prepares `sender` for the destination, and tests for a route to it. */
   readonly connect: () => ConnectResult;
+  /** Set if `connect` fixes the source address of the senders, and the route selects that address. */
+  readonly routedPath?: SocketEndpoints | undefined;
   /** The sockets on which packets arrive. May include `sender`. */
   readonly receivers: readonly NodeSocket[];
   readonly packet: Uint8Array;
@@ -105,9 +109,12 @@ export function startPacketProbe(
   const findObstacle = (): string | undefined =>
     sending.begun ? undefined : (stream.group?.obstacle ?? `${stream.from.name} does not have the address in 'source'`);
   let stopRetrying: (() => void) | undefined;
+  const senders = stream.flowSenders ?? [stream.sender];
+  const routeSource = stream.routedPath && new RouteSource(stream.from, stream.routedPath, senders);
   const connect = (): ConnectResult => {
     const result = stream.connect();
     sending.isConnected = result === 'connected';
+    if (sending.isConnected && !sending.wasConnected) routeSource?.remember();
     sending.wasConnected ||= sending.isConnected;
     if (sending.isConnected && sending.begun) stopRetrying?.();
     return result;
@@ -127,7 +134,24 @@ export function startPacketProbe(
   };
   begin();
   if (!sending.begun) stopRetrying = context.every(NS_PER_S, begin);
-  const stopReconnecting = retryAfterRestart(stream.from, () => connect() === 'connected', context);
+  const reconnect = (): boolean => {
+    routeSource?.followRoute();
+    return connect() === 'connected';
+  };
+  const stopReconnecting = retryAfterRestart(
+    stream.from,
+    () => reconnect() && routeSource?.isOriginal !== false,
+    context,
+  );
+  // The nodes of a lab that containerlab has just deployed are still booting too.
+  const isBooting = routeSource !== undefined && context.lab.topology.attached?.deploy !== undefined;
+  const stopFollowing = isBooting ? context.every(RETRY_INTERVAL_NS, () => void reconnect()) : undefined;
+  if (isBooting) {
+    context.beforeTimeline(() => {
+      stopFollowing?.();
+      if (sending.isConnected) routeSource.remember();
+    });
+  }
   const extraPackets = new ExtraPackets();
   const finalReportReceived = new AbortController();
   return {
@@ -183,9 +207,11 @@ export function startPacketProbe(
       if (sending.begun) await wait(FINAL_REPORT_TIMEOUT_MS, undefined, { signal }).catch(() => undefined);
       for (const flow of flows) flow.finish(nowNs);
       stopReconnecting();
+      stopFollowing?.();
+      routeSource?.close();
       stream.group?.close();
       stream.onStop?.();
-      for (const socket of new Set([stream.sender, ...(stream.flowSenders ?? []), ...stream.receivers])) socket.close();
+      for (const socket of new Set([...senders, ...stream.receivers])) socket.close();
     },
   };
 }

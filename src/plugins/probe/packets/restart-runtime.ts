@@ -1,7 +1,7 @@
 import type { StartedNode } from '../../../lab/drivers/lab.ts';
 import type { WatchContext } from '../../observe/watch.ts';
 
-const RETRY_INTERVAL_NS = 50_000_000;
+export const RETRY_INTERVAL_NS = 50_000_000;
 
 /**
  * Calls `attempt` until it succeeds, each time the node restarts in a new network namespace. Interfaces and routes take

@@ -38,23 +38,30 @@ export class EchoSocket {
     addressBytes: MAX_ADDRESS_BYTES,
   });
   readonly #receiver = new DatagramReceiver({ batchSize: BATCH_SIZE, dataBytes: PACKET_BYTES, addressBytes: 0 });
+  #isBound = false;
 
   constructor(node: SocketNamespace, endpoints: SocketEndpoints, nowNs: number) {
     this.#clock = new TimestampConverter(monotonicNs() - nowNs);
     this.#endpoints = endpoints;
     const { family } = endpoints.target;
-    // The packets on a slow link still count against the buffer.
-    this.#socket = openPingSocket(node, family, (fd) => setSendBuffer(fd, RECEIVE_BUFFER_BYTES));
+    this.#socket = openPingSocket(node, family, (fd) => {
+      // A restart of the node replaces the socket.
+      this.#isBound = false;
+      // The packets on a slow link still count against the buffer.
+      setSendBuffer(fd, RECEIVE_BUFFER_BYTES);
+    });
     this.#packet[0] = ECHO_REQUEST[family];
   }
 
   /** Binds the socket to its source address and VRF. Returns false if they do not exist yet. */
   bind(): boolean {
-    return bindDatagramSocket(this.#socket.fd, this.#endpoints);
+    this.#isBound ||= bindDatagramSocket(this.#socket.fd, this.#endpoints);
+    return this.#isBound;
   }
 
   /** A request that the kernel rejects, for example without a route, simply gets no reply. */
   send(requests: readonly EchoRequest[]): void {
+    if (!this.bind()) return;
     for (let start = 0; start < requests.length; start += BATCH_SIZE) {
       const batch = requests.slice(start, start + BATCH_SIZE);
       for (const [k, { sequence, address }] of batch.entries()) {

@@ -1,7 +1,6 @@
 import { NS_PER_S } from '../../../input/scenario/units.ts';
 import { resolveSocketPath } from '../endpoints-runtime.ts';
 import { MAX_PACKETS_PER_S } from '../packets/packets.ts';
-import { retryAfterRestart } from '../packets/restart-runtime.ts';
 import { getResultDelayNs } from '../packets/tracker-runtime.ts';
 import type { StartProbe } from '../probe.ts';
 import { EchoSocket } from './echo-socket-runtime.ts';
@@ -43,7 +42,6 @@ export const startPrefixes: StartProbe<PrefixesParams> = async (params, ok, cont
   if (!hasHiddenRoutes) await linkNamespace.watchRoutes('announced');
 
   const state = { isBound: false, hasRouteChanges: false, isStopped: false, publishedNs: -Infinity };
-  const stopRebinding = retryAfterRestart(from, () => socket.bind(), context);
   const takeSample = async (): Promise<void> => {
     state.isBound ||= socket.bind();
     if (!state.isBound) return;
@@ -84,7 +82,6 @@ export const startPrefixes: StartProbe<PrefixesParams> = async (params, ok, cont
     stop() {
       state.isStopped = true;
       sampling.stop();
-      stopRebinding();
       socket.close();
       const nowNs = linkNamespace.now();
       publisher.finish(nowNs);

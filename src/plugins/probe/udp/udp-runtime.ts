@@ -120,6 +120,7 @@ export function openUdpStream(
     }),
     to: address,
     connect: group?.connect ?? (() => connect(path)),
+    routedPath: isGroup || path.source ? undefined : { ...path, port },
     group,
     receivers: sockets,
     onStop() {

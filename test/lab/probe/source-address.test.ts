@@ -30,3 +30,31 @@ describe('a ping whose route moves to another interface', () => {
     assert.equal(run.exitCode, 0, run.output);
   });
 });
+
+describe('a probe whose node boots again', () => {
+  it('gets its source address and port back', () => {
+    const ends = { from: 'client', to: 'server', rate: '50/s' };
+    const v4 = { ...ends, address: '10.5.1.2' };
+    const source = '10.5.9.1';
+    const probes = {
+      flows: { udp: { ...v4, flows: 2 } },
+      v6: { udp: { ...ends, address: 'fd01::2' } },
+      port: { udp: { ...v4, port: 7001, 'source-port': 7000 } },
+      source: { udp: { ...v4, port: 7002, source } },
+      large: { icmp: { ...v4, size: '1400B' } },
+      ping: { icmp: { ...ends, address: '10.5.8.1', source } },
+      stream: { tcp: { ...v4, rate: '2/s', session: true } },
+      table: { prefixes: { from: 'client', first: '10.5.8.0/30', count: 2, source } },
+    };
+    const conditions = Object.keys(probes).map((id) => `${id}.ok`);
+    const run = new RunEvents({
+      name: 'restarted-sender',
+      lab: fileURLToPath(new URL('restarted-sender.clab.yml', import.meta.url)),
+      probes,
+      ready: { that: conditions },
+      recovery: '6s',
+      timeline: [{ id: 'off', at: '0s', for: '1s', 'node-stop': { node: 'client' } }],
+    });
+    assert.equal(run.exitCode, 0, run.output);
+  });
+});
