@@ -37,11 +37,11 @@ export interface NodeFaultContext {
    */
   readonly reportNotRecovered: (message: string) => void;
   /** Logs a notice about the node, which the reports show as a note. */
-  readonly reportNotice?: (key: string, message: string) => void;
+  readonly reportNotice: (key: string, message: string) => void;
   /** Reports that processes of the node are paused until the fault is undone. */
-  readonly reportPause?: () => void;
+  readonly reportPause: () => void;
   /** Lets every probe send an extra request. Call it when a program that the fault stops has just gone down. */
-  readonly sampleOutage?: () => SampledOutage;
+  readonly sampleOutage: () => SampledOutage;
   /** Aborted when the run ends. The fault must then stop making changes and stop waiting. */
   readonly signal: AbortSignal;
   /** Returns the current lab time in nanoseconds, on the same clock as the link events. */

@@ -8,15 +8,10 @@ export async function loadNodeFault(name: string): Promise<InjectNodeFault | und
   return kind?.scope === 'node' ? kind.load() : undefined;
 }
 
-/** The callbacks that a caller may omit if it does not need the fault's outcome. */
-type FaultOutcomeCallbacks = 'verifyEffect' | 'reportNotRecovered';
-type StartNodeFaultOptions = Omit<NodeFaultContext, FaultOutcomeCallbacks> &
-  Partial<Pick<NodeFaultContext, FaultOutcomeCallbacks>>;
-
 /** Injects a node fault. See `InjectNodeFault`. */
-export async function startNodeFault(context: StartNodeFaultOptions): Promise<string> {
+export async function startNodeFault(context: NodeFaultContext): Promise<string> {
   const inject = await loadNodeFault(context.fault.kind);
   if (inject === undefined) throw new Error(`${context.fault.kind} is not a node fault`);
   context.signal.throwIfAborted();
-  return inject({ verifyEffect: () => undefined, reportNotRecovered: () => undefined, ...context });
+  return inject(context);
 }

@@ -10,6 +10,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { IGNORED_CALLBACKS } from './ignored-callbacks.mjs';
 import { difference, readNodeState } from './node-state.mjs';
 
 const [, , runDirectory, driver, dist] = process.argv;
@@ -233,7 +234,7 @@ function listFailures({ failures, notRecovered, notReady }) {
 }
 
 function injectFault(fault, undo, signal = new AbortController().signal) {
-  return startNodeFault({ fault, lab, undo, signal, now: () => linkNamespace.now() });
+  return startNodeFault({ ...IGNORED_CALLBACKS, fault, lab, undo, signal, now: () => linkNamespace.now() });
 }
 
 function createRecordingJournal() {

@@ -11,6 +11,7 @@ import { EngineUndoContext } from '../../../src/experiment/engine/engine-undo-co
 import { NetworkRepair, REPAIR_JOURNAL_OWNER } from '../../../src/experiment/engine/network-repair.ts';
 import { NodeFaultInjector } from '../../../src/experiment/engine/node-fault-injector.ts';
 import { UndoJournal } from '../../../src/lab/undo/journal.ts';
+import { IGNORED_CALLBACKS } from '../../contract/programs/ignored-callbacks.mjs';
 
 /** A network namespace that acts as a node. The tests add the veth pair e0 and p0 to it. */
 class TestNode {
@@ -57,7 +58,7 @@ class FaultHarness {
     this.#repair ??= new NetworkRepair(lab);
     await this.#repair.journal(fault.target, this.journal.scope(REPAIR_JOURNAL_OWNER, signal));
     const undo = this.journal.scope(owner, signal);
-    return startNodeFault({ fault, lab, undo, signal, now: () => 0, verifyEffect });
+    return startNodeFault({ ...IGNORED_CALLBACKS, fault, lab, undo, signal, now: () => 0, verifyEffect });
   }
 
   async heal(): Promise<void> {

@@ -126,7 +126,7 @@ export async function superviseSandbox(context: SupervisionContext): Promise<San
  * margin.
  */
 export function computeWallLimitMs(
-  plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology'> & Partial<Pick<Plan, 'steps'>>,
+  plan: Pick<Plan, 'ready' | 'longestNs' | 'wallLimitNs' | 'topology' | 'steps'>,
 ): number {
   const longestMs = (plan.ready.withinNs + plan.ready.holdNs + plan.longestNs) / 1e6;
   const marginMs = getMarginMs(plan) + TIME_LIMIT_MARGIN_PER_NODE_MS * plan.topology.nodes.length;
@@ -135,10 +135,7 @@ export function computeWallLimitMs(
 }
 
 /** A vendor node takes as long to boot again as it takes to deploy. */
-function getMarginMs({
-  topology: { attached },
-  steps = [],
-}: Pick<Plan, 'topology'> & Partial<Pick<Plan, 'steps'>>): number {
+function getMarginMs({ topology: { attached }, steps }: Pick<Plan, 'topology' | 'steps'>): number {
   const hasReboot = attached !== undefined && listStoppedNodes(steps).length > 0;
   return TIME_LIMIT_MARGIN_MS + DEPLOYMENT_MARGIN_MS * (Number(attached?.deploy !== undefined) + Number(hasReboot));
 }

@@ -34,7 +34,7 @@ async function pauseContainer(
     about: `${name}: unpause the container`,
     apply: async () => {
       await node.pauseContainer?.();
-      reportPause?.();
+      reportPause();
     },
     undo: { do: 'container', node: name, container: containerRef, want: 'unpaused' },
   });

@@ -25,7 +25,7 @@ export function watchProgramOutage(
   node: StartedNode,
   target: ProcessTarget,
   { signal, sampleOutage }: NodeFaultContext,
-): () => SampledOutage | undefined {
+): () => SampledOutage {
   const originals = listMainProcesses(node, target);
   const isReplaced = (): boolean =>
     listMainProcesses(node, target).some(({ pid }) => originals.every((original) => original.pid !== pid));
@@ -48,7 +48,7 @@ export function watchProgramOutage(
     return false;
   };
   let outage: SampledOutage | undefined;
-  const start = (): SampledOutage | undefined => (outage ??= sampleOutage?.());
+  const start = (): SampledOutage => (outage ??= sampleOutage());
   const watch = async (): Promise<void> => {
     const isDown = (): boolean => !originals.some(isAlive) || !isListening();
     if (!(await pollUntil(isDown, MAX_SHUTDOWN_MS, MAX_SHUTDOWN_POLL_MS))) return;

@@ -45,7 +45,7 @@ export const injectRestart: InjectNodeFault = injectInEachNode(async (node, cont
       resumePolicy = service.holdRestarts?.();
       const startOutage = watchProgramOutage(node, { service: name }, context);
       killNote = await stop(node, service, oldProcesses, context);
-      const requestsArrived = startOutage()?.waitForRequests();
+      const requestsArrived = startOutage().waitForRequests();
       if (downtimeNs > 0) {
         // Waiting here would hold up the node's other faults.
         delayedStart = startAfterDowntime(node, service, start, context, canceled.signal);
@@ -85,7 +85,7 @@ async function stop(
     if (await waitForProcessExit(target, signal, stopTimeoutS * 1000)) continue;
     const problem = `did not exit within ${stopTimeoutS} s of ${stopSignal}`;
     killNote = ` ${problem}, was killed and`;
-    reportNotice?.(FORCED_STOP_KEY, `${formatProcessName(target)} ${problem}, so chaos killed it`);
+    reportNotice(FORCED_STOP_KEY, `${formatProcessName(target)} ${problem}, so chaos killed it`);
     sendSignal(target, 'SIGKILL');
     await waitForProcessExit(target, signal);
   }

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { wrapExistingRouter } from '../../../contract/programs/existing-router.mjs';
+import { IGNORED_CALLBACKS } from '../../../contract/programs/ignored-callbacks.mjs';
 
 const [, , role, dist, runDirectory, registry, pid, seed] = process.argv;
 const ADDRESS = ['10.7.7.7/32', 'dev', 'lo'];
@@ -79,7 +80,7 @@ async function runEngine() {
       const fault = { kind, params: faultKinds[kind].schema.parse(params), target };
       const undo = journal.scope(name, signal);
       try {
-        await startNodeFault({ fault, lab, undo, signal, now: () => performance.now() * 1e6 });
+        await startNodeFault({ ...IGNORED_CALLBACKS, fault, lab, undo, signal, now: () => performance.now() * 1e6 });
         names.unshift(name);
       } catch (error) {
         console.log(JSON.stringify({ problem: `${name}: ${error.message}` }));
