@@ -29,6 +29,8 @@ export interface Problem {
   readonly position: SourcePosition;
   /** Describes the error. */
   readonly message: string;
+  /** The message without the name of its step, for a caller that has generated the scenario. */
+  readonly reason?: string;
   /** Describes the valid values. */
   readonly expected?: string;
   /** The most similar existing name, if the error looks like a typo. */

@@ -36,7 +36,7 @@ export function checkDeployedLab(
   const problems = [
     ...plan.observers.flatMap((each) => checkWatch(each, allKinds.observers[each.kind], 'observer')),
     ...plan.probes.flatMap((each) => checkWatch(each, allKinds.probes[each.kind], 'probe')),
-    ...plan.steps.flatMap((step) => findAttachedStepProblems(lab, step)),
+    ...plan.steps.flatMap((step) => findAttachedStepProblems(lab, step)).map(({ message }) => message),
   ];
   if (problems.length > 0) throw new ChaosError('lab-failed', problems.join('\n'));
 }

@@ -6,7 +6,7 @@ import type { Topology } from '../../model/topology/topology.ts';
 import { FAILURE_KINDS, toStepFaults, type FailureKind, type FailurePart } from '../../search/review/lab/failures.ts';
 import type { LabElement } from '../../search/review/lab/match-labs.ts';
 import { allowLoss } from '../../search/review/running/real-time-drafts.ts';
-import { checkNodeStops } from '../runner/attached/check-node-stops.ts';
+import { findLoss } from '../runner/attached/check-node-stops.ts';
 import { readRunningLab } from '../runner/read/read-running-lab.ts';
 import type { LabVersion } from './lab-versions.ts';
 import { prepareReview, type PreparedReview, type ReviewTarget } from './prepare-review.ts';
@@ -38,7 +38,9 @@ export async function prepareRunningReview(
   const prepared = await prepareReview({ ...args, kind }, { new: version }, target);
   const reasons = new Map<string, string>();
   for (const part of listParts(topology, prepared.settings.kinds)) {
-    const reason = await findObstacle(part, topology, args['lose-unsaved'], target);
+    const reason =
+      findRejection(part, topology) ??
+      (args['lose-unsaved'] ? undefined : await findUnsavedLoss(part, topology, target));
     if (reason !== undefined) reasons.set(`${part.kind} ${part.element.name}`, reason);
   }
   const sentences = [...reasons].map(([id, reason]) => `The failure ${id} was not tried: ${reason}.`);
@@ -65,32 +67,33 @@ function listParts({ nodes, links }: Topology, kinds: readonly FailureKind[]): r
   );
 }
 
-/** Plans the failure alone, and returns the reason why a run would reject it. */
-async function findObstacle(
-  part: FailurePart,
-  topology: Topology,
-  losesUnsaved: boolean,
-  { host }: ReviewTarget,
-): Promise<string | undefined> {
-  const attached = topology.attached!;
-  const timeline = [
-    { id: 'failure', at: '0s', for: '30s', ...toStepFaults({ id: '', parts: [part] }, 'new', topology) },
-  ];
+/** Plans the failure alone, and returns the reason why a run would reject it even if it may lose configuration. */
+function findRejection(part: FailurePart, topology: Topology): string | undefined {
+  const faults = toStepFaults({ id: '', parts: [part] }, 'new', topology);
   const text = formatScenarioYaml({
     name: 'audit',
-    lab: { attach: attached.lab },
-    timeline: losesUnsaved ? allowLoss(timeline) : timeline,
+    lab: { attach: topology.attached!.lab },
+    timeline: allowLoss([{ id: 'failure', at: '0s', for: '30s', ...faults }]),
   });
   try {
-    const plan = makePlan(readScenario(text, 'audit.yml'), topology, { seed: 1 });
-    // A lab host reads its nodes itself, before the run that stops them.
-    if (host === undefined && !losesUnsaved) await checkNodeStops(plan, attached, () => undefined);
+    makePlan(readScenario(text, 'audit.yml'), topology, { seed: 1 });
     return undefined;
   } catch (error) {
     const [problem] = error instanceof ChaosError ? error.problems : [];
     if (problem === undefined) throw error;
-    const reason = problem.message.replace("step 'failure': ", '');
-    const isUnsaved = /unsaved/u.test(`${reason} ${problem.hint}`);
-    return isUnsaved ? `${reason.replace(/ \(run .*/u, '')}. Save it, or use --lose-unsaved` : reason;
+    return problem.reason ?? problem.message;
   }
+}
+
+async function findUnsavedLoss(
+  { kind, element: { name } }: FailurePart,
+  topology: Topology,
+  { host }: ReviewTarget,
+): Promise<string | undefined> {
+  if (kind !== 'node-stop') return undefined;
+  if (topology.nodes.some((node) => node.name === name && node.vendor !== undefined))
+    return `it would lose any unsaved configuration of the vendor node '${name}'. Run containerlab save, and use --lose-unsaved`;
+  // A lab host reads its nodes itself, before the run that stops them.
+  const found = host === undefined ? await findLoss(name, topology, topology.attached!) : undefined;
+  return found && `${found.loss}. Save it, or use --lose-unsaved`;
 }

@@ -16,14 +16,15 @@ const ATTACHED_ENVIRONMENT = { driver: 'attach', kernel: 'host', clock: 'real' }
 /** Reports each step with a fault that existing labs in general, or this lab in particular, cannot support. */
 export function validateAttachedSteps(context: PlanContext, steps: readonly PlannedStep[]): void {
   for (const step of steps) {
-    for (const message of findAttachedStepProblems(context, step)) context.problems.addAt(step.position, message);
+    for (const { message, reason } of findAttachedStepProblems(context, step))
+      context.problems.addAt(step.position, message, { reason });
   }
 }
 
 export function findAttachedStepProblems(
   context: Pick<PlanContext, 'topology' | 'kinds' | 'groups'>,
   step: PlannedStep,
-): readonly string[] {
+): readonly { readonly message: string; readonly reason: string }[] {
   const { topology, kinds } = context;
   const { attached } = topology;
   if (attached === undefined) return [];
@@ -35,7 +36,10 @@ export function findAttachedStepProblems(
     );
     return faultReasons.map((item) => `${fault.kind} ${item}`);
   });
-  return [...new Set(reasons)].map((reason) => `step '${step.id}': in lab '${attached.lab}', ${reason}`);
+  return [...new Set(reasons)].map((reason) => ({
+    message: `step '${step.id}': in lab '${attached.lab}', ${reason}`,
+    reason,
+  }));
 }
 
 function findUnsupportedReasons(

@@ -1,5 +1,7 @@
 /** The optional details of an error message. */
 export interface ProblemDetails {
+  /** See `Problem.reason`. */
+  readonly reason?: string | undefined;
   readonly expected?: string | undefined;
   /** The most similar valid name or value, for a "did you mean" suggestion. */
   readonly near?: string | undefined;

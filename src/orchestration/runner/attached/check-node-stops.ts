@@ -8,11 +8,16 @@ import {
   type UnsavedConfiguration,
 } from '../../../lab/drivers/attached/unsaved-configuration.ts';
 import { createDockerClient } from '../../../lab/undo/docker.ts';
-import type { AttachedLab } from '../../../model/topology/topology.ts';
+import type { AttachedLab, Topology } from '../../../model/topology/topology.ts';
 import type { NodeStopParams } from '../../../plugins/fault/node-stop/node-stop.ts';
 import { formatCount } from '../../../base/text/format.ts';
 
 const MAX_SHOWN_ITEMS = 5;
+
+interface Loss {
+  readonly loss: string;
+  readonly hint: string;
+}
 
 /**
  * Reads the Linux nodes that a run would stop, and warns about the configuration that they will lose.
@@ -23,16 +28,11 @@ export async function checkNodeStops(
   attached: AttachedLab,
   warn: (line: string) => void,
 ): Promise<void> {
-  const docker = await createDockerClient(`unix://${attached.socket}`);
   const problems: Problem[] = [];
-  for (const { name, container } of attached.nodes.filter((each) => listStoppedNodes(steps).includes(each.name))) {
-    const node = topology.nodes.find((each) => each.name === name);
-    if (node === undefined || node.vendor !== undefined) continue;
-    const unsaved = await findUnsavedConfiguration(docker.getContainer(container), node, topology).catch(
-      (error: unknown) => ({ frrLines: [], others: [`whatever chaos could not read (${errorMessage(error)})`] }),
-    );
-    if (unsaved.frrLines.length + unsaved.others.length === 0) continue;
-    const { loss, hint } = describeLoss(name, unsaved);
+  for (const name of unique(listStoppedNodes(steps))) {
+    const found = await findLoss(name, topology, attached);
+    if (found === undefined) continue;
+    const { loss, hint } = found;
     const refusing = steps.filter((step) => listStoppedNodes([withoutAllowedLosses(step)]).includes(name));
     if (refusing.length === 0) warn(`warning: ${loss}`);
     for (const { id, position } of refusing) problems.push({ position, message: `step '${id}': ${loss}`, hint });
@@ -41,10 +41,19 @@ export async function checkNodeStops(
     throw new ChaosError('invalid', `${formatCount(problems.length, 'problem')} in ${file}`, { problems });
 }
 
-export function describeLoss(
-  node: string,
-  { frrLines, others }: UnsavedConfiguration,
-): { readonly loss: string; readonly hint: string } {
+/** Returns undefined if a stop would lose nothing, and for a vendor node, whose configuration chaos cannot read. */
+export async function findLoss(name: string, topology: Topology, attached: AttachedLab): Promise<Loss | undefined> {
+  const node = topology.nodes.find((each) => each.name === name);
+  const container = attached.nodes.find((each) => each.name === name)?.container;
+  if (node === undefined || node.vendor !== undefined || container === undefined) return undefined;
+  const docker = await createDockerClient(`unix://${attached.socket}`);
+  const unsaved = await findUnsavedConfiguration(docker.getContainer(container), node, topology).catch(
+    (error: unknown) => ({ frrLines: [], others: [`whatever chaos could not read (${errorMessage(error)})`] }),
+  );
+  return unsaved.frrLines.length + unsaved.others.length === 0 ? undefined : describeLoss(name, unsaved);
+}
+
+export function describeLoss(node: string, { frrLines, others }: UnsavedConfiguration): Loss {
   const mask = createMasker([]);
   const items = unique([...frrLines.map((line) => `FRR's '${mask(line, 'quote')}'`), ...others]);
   const remedies = [
