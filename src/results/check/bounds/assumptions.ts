@@ -158,7 +158,7 @@ export const MAX_SETTLING_NS: number = 3 * MIN_SUSTAINED_CONVERGENCE_NS;
 /**
  * "Late recovery": how long the network must be stable before the next event to count as recovered. Packets that are
  * queued during a fault arrive when it is cleared. They are dated by send time, so they can look like a short recovery
- * before that event.
+ * before that event. A flow's latency can rule that out.
  */
 export const MIN_STABLE_BEFORE_EVENT_NS = 2e9;
 

@@ -6,8 +6,14 @@ import { MAX_SETTLING_NS, MIN_STABLE_BEFORE_EVENT_NS, MIN_SUSTAINED_CONVERGENCE_
  * been stable for long enough yet. Returns false for a network that is still broken or that oscillates.
  * @param changesNs The times of the changes, in order. A problem that lasts to the end of the window counts as a change
  * at its end.
+ * @param wasDelivered Whether the packets after the last change are known to have arrived before the window ended.
  */
-export function isConvergenceCutShort(changesNs: readonly number[], window: TimeSpan, endNs: number): boolean {
+export function isConvergenceCutShort(
+  changesNs: readonly number[],
+  window: TimeSpan,
+  endNs: number,
+  wasDelivered = false,
+): boolean {
   const lastNs = changesNs.at(-1);
   if (lastNs === undefined) return false;
   const settlingSinceNs = changesNs.findLast(
@@ -15,5 +21,5 @@ export function isConvergenceCutShort(changesNs: readonly number[], window: Time
   );
   if (lastNs - (settlingSinceNs ?? lastNs) > MAX_SETTLING_NS) return false;
   const stableForNs = window.toNs - lastNs;
-  return window.toNs >= endNs ? stableForNs > 0 : stableForNs >= MIN_STABLE_BEFORE_EVENT_NS;
+  return window.toNs >= endNs || wasDelivered ? stableForNs > 0 : stableForNs >= MIN_STABLE_BEFORE_EVENT_NS;
 }

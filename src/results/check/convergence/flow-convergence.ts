@@ -137,7 +137,12 @@ export function computeFlowConvergence(probe: string, event: ConvergenceEvent, c
   if (!isSustained) {
     const changesNs = [...transitionsNs, stableFromNs];
     const isAlive = stableFromNs < span.toNs;
-    const isTooEarly = isAlive && isConvergenceCutShort(changesNs, event, context.times.endNs);
+    // A flow that has failed more than once may still be flapping.
+    const wasDelivered =
+      outages.length <= 1 &&
+      stableFromNs + getMaxLatencyNs(probe, { fromNs: stableFromNs, toNs: stableFromNs + resolutionNs }, context) <
+        event.toNs;
+    const isTooEarly = isAlive && isConvergenceCutShort(changesNs, event, context.times.endNs, wasDelivered);
     return { ...partial, outcome: isTooEarly ? 'too-early' : 'unsettled' };
   }
   // The span ends when the first packet of the stable flow has arrived.
@@ -179,6 +184,15 @@ function getTransitNs(probe: string, atNs: number, context: CheckContext): numbe
   const flow = getSignalTiming(`${probe}.answered`, context).probe;
   const normalNs = flow && findLastNormalLatencyNs(flow, atNs, context);
   return Math.min(maxOf(delays), normalNs ?? Infinity) + TRANSIT_MARGIN_NS;
+}
+
+/** Returns an upper bound for the latency of the packets that were sent in this span, including any wait in a queue. */
+function getMaxLatencyNs(probe: string, sent: TimeSpan, context: CheckContext): number {
+  const seconds = getSignalTiming(`${probe}.answered`, context).probe?.seconds ?? [];
+  const delays = seconds
+    .filter(({ since }) => since + NS_PER_S > sent.fromNs && since <= sent.toNs)
+    .flatMap(({ delayMaxNs }) => delayMaxNs ?? []);
+  return delays.length === 0 ? Infinity : maxOf(delays) + TRANSIT_MARGIN_NS;
 }
 
 function findLastNormalLatencyNs(flow: Flow, atNs: number, context: CheckContext): number | undefined {

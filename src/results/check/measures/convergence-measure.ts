@@ -101,7 +101,9 @@ export function listSlowAnswers(
   const { waits, gapNs } = readEpisodes(answered, false, span, context);
   return waits.map((wait) => {
     const prolongsOutage = wait.fromNs <= span.fromNs + fullNs + gapNs;
-    return toLaterWait(wait, prolongsOutage ? span.fromNs : wait.fromNs);
+    const widening = toLaterWait(wait, prolongsOutage ? span.fromNs : wait.fromNs);
+    // A short wait after the outage must not lower the result.
+    return { ...widening, to: Math.max(fullNs, widening.to ?? Infinity) };
   });
 }
 

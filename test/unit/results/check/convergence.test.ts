@@ -126,6 +126,14 @@ describe('convergence', () => {
     assert.deepEqual(getConvergenceRows({ convergence }).slice(0, 2).map((row) => row[4]), Array(2).fill('the next event came too early'));
   });
 
+  it('takes a recovery just before the next event as real, unless its packets may have been queued', () => {
+    const getOutcome = (delayMaxNs, ...earlier) => analyze({
+      signals: { 'users.answered': [[-1, true], [10, false], ...earlier, [29.2, true]] },
+      more: [{ t: 31 * S, type: 'probe', probe: 'users', since: 29 * S, sent: 100, received: 80, late: 0, delayMinNs: 1e6, delayMeanNs: 1e6, delayMaxNs }],
+    }).flow.outcome;
+    assert.deepEqual([getOutcome(1e6), getOutcome(0.8 * S), getOutcome(1e6, [27, true], [28, false])], ['too-early', 'unsettled', 'unsettled']);
+  });
+
   it('does not blame the end of the run for a network that is broken or oscillates', () => {
     const getLastOutcomes = (spec) => {
       const { flows, tables } = analyze(spec).convergence.events.at(-1);

@@ -51,6 +51,14 @@ describe('a wait', () => {
     });
   }
 
+  it('does not shorten the convergence time before it', () => {
+    const getRttMs = (sentS) => (sentS >= 2 && sentS < 6 ? null : hold(8, 8.09)(sentS));
+    const { context } = makeProbeRun({ ...PROBE, rate: 100, steps: { fault: [2, 14] }, getRttMs });
+    const start = edge('fault', 'start');
+    const m = makeMeasure('convergence', 'ping', { text: 'fault.start', from: start, to: start });
+    assert.equal(evaluateCheck(onMeasures('m > 3s', { m }), context).outcome, 'pass');
+  });
+
   it('is a slow answer if a busy host has delayed the probe', () => {
     const gap = { t: 4.6 * S, type: 'gap', source: 'ping', since: 4.4 * S };
     assert.equal(measureOutage({ getRttMs: hold(4, 5), more: [gap] }).value, 0);
