@@ -14,6 +14,7 @@ import { sendEachRequest } from './network-state/messages.ts';
 import { restoreNetwork } from './network-state/restore.ts';
 import { restoreSysctls } from './network-state/sysctls.ts';
 import type { ParkingNamespace } from './parking-namespace.ts';
+import { removePidFiles } from './pid-files.ts';
 import type { ContainerBoot } from './undo-action.ts';
 
 /**
@@ -31,8 +32,8 @@ export interface BootListener {
 }
 
 /**
- * Freezes a container, so that it cannot react, and then takes its links away. This does not involve Docker, whose
- * requests can take seconds.
+ * Freezes a container, so that it cannot react, and then takes its links and PID files away. This does not involve
+ * Docker, whose requests can take seconds.
  */
 export function disconnectContainer(
   boot: ContainerBoot,
@@ -43,6 +44,7 @@ export function disconnectContainer(
   for (const target of processesInNode(node)) sendSignal(target, 'SIGSTOP');
   changeLinks(node.netnsFd, boot, ({ index, name }) => setLinkUp(index, false, name));
   parking.use((parkingFd) => changeLinks(node.netnsFd, boot, ({ index, name }) => moveLink(index, parkingFd, name)));
+  removePidFiles(node.initPid);
 }
 
 /** Call it after `disconnectContainer`, so that the kernel cannot close the node's connections. */

@@ -1,5 +1,6 @@
 import { removeCgroup } from '../../base/linux/process/cgroups.ts';
 import { bootContainer } from './container-boot.ts';
+import { completeFrrBoot } from './frr-boot.ts';
 import { ParkingNamespace } from './parking-namespace.ts';
 import { setVmCarrier } from './qemu-monitor.ts';
 import { destroyLab } from './destroy-lab.ts';
@@ -52,6 +53,8 @@ export async function executeUndo(action: UndoAction, context: UndoContext): Pro
       return action.boot === undefined || context.engine !== null
         ? requireEngine(context, action).turnOn(action.node)
         : bootContainer(action.boot, new ParkingNamespace(action.boot.name, process.pid));
+    case 'complete-frr-boot':
+      return withNode(action.node, context, (node) => completeFrrBoot(action, node));
     case 'vm-link-up':
       return withNode(action.node, context, async (node) => {
         await setVmCarrier(node, action.tap, true);

@@ -25,6 +25,7 @@ export type UndoAction =
   | StartServiceAction
   | StartProgramsAction
   | PowerOnAction
+  | CompleteFrrBootAction
   | RestoreVmLinkAction
   | RestoreContainerAction
   | RemoveContainersAction
@@ -304,6 +305,14 @@ interface ManagementEndpoint {
   readonly IPAMConfig: { readonly IPv4Address: string; readonly IPv6Address: string };
   readonly Aliases?: string[] | undefined;
   readonly DriverOpts?: Record<string, string> | undefined;
+}
+
+/** Makes sure that FRR has loaded its configuration in a node that has booted again. */
+interface CompleteFrrBootAction {
+  readonly do: 'complete-frr-boot';
+  readonly node: NodeRef;
+  /** The checksum of the running configuration before the run. */
+  readonly checksum: string;
 }
 
 /** Gives the port of a VM its carrier back. */

@@ -6,7 +6,8 @@ export const UNDO_STEP_TIMEOUT_MS = 20_000;
 const CONTAINER_BOOT_TIMEOUT_MS = 180_000;
 
 export function getUndoTimeoutMs(action: UndoAction): number {
-  return action.do === 'turn-on' && action.boot !== undefined ? CONTAINER_BOOT_TIMEOUT_MS : UNDO_STEP_TIMEOUT_MS;
+  const isBoot = action.do === 'complete-frr-boot' || (action.do === 'turn-on' && action.boot !== undefined);
+  return isBoot ? CONTAINER_BOOT_TIMEOUT_MS : UNDO_STEP_TIMEOUT_MS;
 }
 
 /** An undo step timed out. If it finishes later, its result is ignored. */

@@ -9,6 +9,7 @@ import {
   type TopologyEndpoint,
   type TopologyLink,
 } from '../../../model/topology/topology.ts';
+import { readFrrChecksum } from '../../undo/frr-boot.ts';
 import { withNodeNetlink } from '../../undo/network.ts';
 import { toNodeRef } from '../../undo/refs.ts';
 import { requireInterface } from '../../wire/links/adopt-veth-pairs.ts';
@@ -161,6 +162,11 @@ function guardNode(node: ContainerNode, lab: WiredLab): void {
 async function createPower(node: ContainerNode, lab: WiredLab, vmCarriers: VmCarriers): Promise<AttachedPower> {
   const { docker, topology, context } = lab;
   const wasHealthy = (await node.dockerContainer.inspect()).State.Health?.Status === 'healthy';
+  const checksum = node.topology.vendor === undefined ? await readFrrChecksum(node) : undefined;
+  if (checksum !== undefined) {
+    const undo = { do: 'complete-frr-boot', node: toNodeRef(node), checksum } as const;
+    await context.journal?.(`${node.name}: check FRR's configuration after a boot`, undo);
+  }
   const taps = listTaps(node.name, lab);
   const hooks = {
     prepareNetns(): void {

@@ -39,12 +39,9 @@ export function readManualNetwork(
     return hasPrefix && hops.every(({ gateway }) => gateway === null || isNamed(gateway));
   };
   const isDockerRoute = ({ prefix, table, hops }: RouteMessage): boolean =>
-    hops.some(
-      ({ interfaceIndex, gateway }) =>
-        isManagement(interfaceIndex) && table === MAIN_TABLE && (gateway === null || getPrefixLength(prefix) === 0),
-    );
+    table === MAIN_TABLE && getPrefixLength(prefix) === 0 && hops.some((hop) => isManagement(hop.interfaceIndex));
   const addresses = Object.groupBy(
-    listPermanentAddresses(socket).filter((body) => !isManagement(body.readUInt32LE(4)) && !isNamed(getAddress(body))),
+    listPermanentAddresses(socket).filter((body) => !isNamed(getAddress(body))),
     (body) => (survives(body.readUInt32LE(4)) ? 'saved' : 'lost'),
   );
   const routes = Object.groupBy(
@@ -55,7 +52,7 @@ export function readManualNetwork(
       nextHopId === 0 && hops.every(({ interfaceIndex }) => survives(interfaceIndex)) ? 'saved' : 'lost',
   );
   const neighbors = Object.groupBy(
-    saveNeighbors(socket, new Set([...links, ...own].map(({ index }) => index))).filter(
+    saveNeighbors(socket, new Set([...links, ...management, ...own].map(({ index }) => index))).filter(
       (body) => getNeighborAddress(body) !== UNNUMBERED_NEIGHBOR && !isNamed(getNeighborAddress(body)),
     ),
     (body) => (survives(body.readUInt32LE(4)) ? 'saved' : 'lost'),

@@ -14,18 +14,20 @@ const MAX_FILE_BYTES = 1 << 20;
 
 /**
  * Returns the text from which a container configures itself when it boots: its command, its variables, its `exec` lines,
- * its mounted files, the scripts and files that any of these name, and the configuration of common daemons.
+ * its mounted files, the scripts and files that any of these name, the configuration of common daemons, and the addresses
+ * that Docker assigns.
  */
 export function readStartupText(
   node: TopologyNode,
-  { Path, Args, Config, Mounts, State }: Docker.ContainerInspectInfo,
+  { Path, Args, Config, Mounts, NetworkSettings, State }: Docker.ContainerInspectInfo,
 ): string {
   const commands = [[Path, ...Args], ...node.exec].map((argv) => argv.join(' '));
   const searchPath =
     Config.Env.find((entry) => entry.startsWith('PATH='))
       ?.slice('PATH='.length)
       .split(':') ?? [];
-  const texts = [...commands, ...Config.Env];
+  const addresses = Object.values(NetworkSettings.Networks).flatMap((each) => [each.IPAddress, each.GlobalIPv6Address]);
+  const texts = [...commands, ...Config.Env, ...addresses];
   const directories = new Set([...CONFIGURATION_PATHS, ...Mounts.map(({ Destination }) => Destination)]);
   const paths = new Set(directories);
   for (const word of commands.flatMap((command) => command.split(/[\s;&|'"]+/u))) {

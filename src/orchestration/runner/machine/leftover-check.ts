@@ -1,6 +1,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { parseMountinfo } from '../../../base/linux/fs/mountinfo.ts';
 import { shortChecksum } from '../../../base/linux/hash/short-checksum.ts';
+import { startLostPathCheck } from '../attached/lost-path-check.ts';
 import { startLabChangeCheck } from '../attached/node-snapshot.ts';
 import type { PreparedRun } from '../directory/fill-run-directory.ts';
 import type { HostLog } from '../directory/host-log.ts';
@@ -26,7 +27,9 @@ export async function startLeftoverCheck(
   addFingerprint('before', []);
   const hasPrivilegedContainers = run.driver === 'containerlab' && run.kernel === 'host' && process.getuid?.() === 0;
   const findSysctlChanges = hasPrivilegedContainers ? startSysctlCheck() : undefined;
-  const findLabChanges = attached && !attached.deploy ? await startLabChangeCheck(attached, run.plan) : undefined;
+  const existingLab = attached?.deploy === undefined ? attached : undefined;
+  const findLabChanges = existingLab && (await startLabChangeCheck(existingLab, run.plan));
+  const findLostPaths = existingLab && (await startLostPathCheck(existingLab, run.plan.topology));
   return async (processTracker) => {
     const processes = await processTracker.waitForExit(findLabChanges !== undefined);
     const leftovers = [
@@ -36,6 +39,8 @@ export async function startLeftoverCheck(
     ];
     addFingerprint('after', leftovers);
     if (leftovers.length > 0) hostLog.add({ type: 'left-behind', what: leftovers });
+    const lostPaths = await findLostPaths?.();
+    if (lostPaths !== undefined) print(`warning: an equal-cost path has not returned after the run: ${lostPaths}`);
     for (const change of findSysctlChanges?.() ?? []) {
       print(`warning: a container of the lab or another program changed the machine's ${change}`);
     }

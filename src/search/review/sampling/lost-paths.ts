@@ -16,10 +16,20 @@ export function describeLostPaths(events: readonly RunEvent[], beforeNs: number,
   for (const event of events) {
     if (event.type !== 'inventory' || event.t > afterNs) continue;
     for (const { table, prefix, via } of event.routes ?? []) {
-      const route = `from ${event.node} to ${prefix}${table === ROUTE_TABLE.MAIN ? '' : ` in table ${table}`}`;
-      (event.t < beforeNs ? before : after).set(route, via);
+      (event.t < beforeNs ? before : after).set(nameRoute(event.node, table, prefix), via);
     }
   }
+  return describeLostHops(before, after);
+}
+
+export function nameRoute(node: string, table: number, prefix: string): string {
+  return `from ${node} to ${prefix}${table === ROUTE_TABLE.MAIN ? '' : ` in table ${table}`}`;
+}
+
+/** The next hops of routes, by the result of `nameRoute`. */
+export type NextHopsByRoute = ReadonlyMap<string, readonly string[]>;
+
+export function describeLostHops(before: NextHopsByRoute, after: NextHopsByRoute): string | undefined {
   const losses = [...after].flatMap(([route, hops]) => {
     const initial = before.get(route) ?? [];
     const lost = initial.filter((hop) => !hops.includes(hop));

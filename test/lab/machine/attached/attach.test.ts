@@ -56,7 +56,11 @@ describe('an existing lab', function () {
     for (const node of NODES) {
       const countNeighbors = `vtysh -c "show ip ospf neighbor" 2>/dev/null | grep -c Full`;
       const waitForNeighbors = `until [ "$(docker exec clab-ring-${node} sh -c '${countNeighbors}')" = 2 ]; do sleep 1; done`;
-      await runOk('timeout', '90', 'sh', '-c', waitForNeighbors);
+      const showRouters = `for node in ${NODES.join(' ')}; do docker exec clab-ring-$node sh -c '
+        hostname; ps axf; ip -br address; vtysh -c "show ip ospf neighbor" -c "show interface brief"'; done`;
+      const { code } = await machine().run('timeout', '90', 'sh', '-c', waitForNeighbors);
+      if (code !== 0)
+        assert.fail(`${node} lacks an OSPF neighbor:\n${(await machine().run('sh', '-c', showRouters)).output}`);
     }
   }
 
@@ -85,6 +89,11 @@ describe('an existing lab', function () {
     stopped: 'ps ax -o stat=,args= | grep ^T || true',
   };
 
+  /** A stopped node would also leave a namespace with its links behind. */
+  const SWITCH_STATE_SCRIPT = `ls /run/netns; nsenter --net=/run/netns/clab-ring-sw sh -c '
+    ip -br -4 address show | sed "s/@if[0-9]* */ /" | sort; ip -o link show master br0 | cut -d" " -f2
+    nft list tables | grep -v "ip nat" || true'`;
+
   /** Returns the state of all nodes, keyed by node and aspect. */
   async function readNodeState(): Promise<Readonly<Record<string, string>>> {
     const script = Object.values(STATE_COMMANDS).join('; echo @@@; ');
@@ -93,7 +102,7 @@ describe('an existing lab', function () {
       const parts = (await inNode(node, script)).split('@@@\n');
       for (const [k, aspect] of Object.keys(STATE_COMMANDS).entries()) state[`${node} ${aspect}`] = parts[k] ?? '';
     }
-    return state;
+    return { ...state, sw: await runOk('sh', '-ec', SWITCH_STATE_SCRIPT) };
   }
 
   /**
@@ -153,6 +162,7 @@ describe('an existing lab', function () {
   });
 
   it('gives the same verdicts as namespaces for a carrier loss, a flap, a stopped router and a storm', async () => {
+    await inNode('r2', 'echo 1 >/run/frr/stale.pid');
     const result = await machine().chaos('run', `${FIXTURES}/cables.yml`, '--out', '/root/cables');
     const report = await readReport('/root/cables');
     const listOutcomes = ({ checks }: ReportFields) => checks.map(({ name, outcome }) => [name, outcome]);
@@ -168,6 +178,7 @@ describe('an existing lab', function () {
       result.output,
     );
     assert.deepEqual([report.dose.problems, report.clean.left], [[], []]);
+    await inNode('r2', 'test ! -e /run/frr/stale.pid');
     assert.deepEqual(await readNodeState(), initialState);
   });
 
@@ -200,12 +211,6 @@ describe('an existing lab', function () {
     const [victim, moment] = [VICTIMS[seed % VICTIMS.length], MOMENTS[seed % MOMENTS.length]];
     const delayMs = uniformInt(mersenne(seed + 1), 0, moment.withinMs);
     it(`works and is unchanged after a kill of ${victim}, ${delayMs} ms after '${moment.after.source}'`, async () => {
-      const readSwitch = (): Promise<string> =>
-        inNode(
-          'sw',
-          'ip -o -4 address show | cut -d" " -f2-; ip -o link show master br0 | cut -d" " -f2; nft list tables | grep -v "ip nat" || true',
-        );
-      const before = [await readSwitch(), await runOk('ls', '/run/netns')];
       const run = machine().startRun(`${FIXTURES}/kills.yml`, '--out', `/root/kill-${seed}`);
       await run.waitForOutput(moment.after);
       await sleep(delayMs);
@@ -218,7 +223,6 @@ describe('an existing lab', function () {
       await waitForOspf();
       await runOk('ip', 'netns', 'exec', 'clab-ring-r2', 'ip', 'link', 'show', 'eth1');
       assert.deepEqual(await readNodeState(), initialState);
-      assert.deepEqual([await readSwitch(), await runOk('ls', '/run/netns')], before);
     });
   }
 
@@ -241,12 +245,14 @@ describe('an existing lab', function () {
       sysctl -w net.ipv4.conf.eth1.arp_announce=2; ip link set lo mtu 9000
       ip link add d0 type dummy; vtysh -c configure -c 'interface eth1' -c 'ip ospf cost 77'`,
     );
-    const refused = await runStep('unsaved', 'at: 0s, for: 1s, node-stop: { node: r2 }');
+    await inNode('sw', 'ip address add 192.0.2.78/24 dev eth0; ip route add 10.77.0.0/16 dev eth0');
+    const refused = await runStep('unsaved', 'at: 0s, for: 1s, node-stop: { node: [r2, sw] }');
     assertExitCode(refused, 64);
     assert.match(
       refused.output,
       /unsaved\.yml:5:\d+: step 's0': stopping 'r2' loses .*: FRR's 'ip ospf cost 77', interface d0 hint/u,
     );
+    assert.match(refused.output, /stopping 'sw' loses [^:]*: address 192\.0\.2\.78, route 10\.77\.0\.0\/16 hint/u);
     const allowed = await runStep('allowed', 'at: 0s, for: 1s, node-stop: { node: [r2, sw], unsaved: lose }');
     assertExitCode(allowed, 0);
     assert.match(allowed.output, /warning: stopping 'r2' loses/u);
@@ -262,6 +268,27 @@ describe('an existing lab', function () {
     assert.match(await runOk('docker', 'inspect', '-f', format, 'clab-ring-sw'), /^([\d.]+) \1$/mu);
     await waitForOspf();
     assert.deepEqual(await readNodeState(), initialState);
+  });
+
+  it("gets FRR's configuration back if a boot has not loaded it @extended", async () => {
+    // This has the effect of a start script that watchfrr has killed before its last command.
+    await inNode(
+      'r2',
+      `cp -p /usr/lib/frr/frrcommon.sh /run; sed -i 's/^VTYSH=/VTYSH=true #/' /usr/lib/frr/frrcommon.sh`,
+    );
+    const result = await runStep('unloaded', 'at: 0s, for: 1s, node-stop: { node: r2 }');
+    await inNode('r2', 'mv /run/frrcommon.sh /usr/lib/frr');
+    assertExitCode(result, 0);
+    await waitForOspf();
+    assert.deepEqual(await readNodeState(), initialState);
+  });
+
+  it('warns if an equal-cost next hop of a routing protocol does not return @extended', async () => {
+    const route = 'ip route replace 198.18.0.0/24 proto bird nexthop via 10.0.12.2';
+    await inNode('r1', `${route} nexthop via 10.0.13.3`);
+    const result = await runStep('thinned', `at: 0s, for: 1s, exec: { node: r1, argv: [sh, -c, ${route}], undo: [] }`);
+    await inNode('r1', 'ip route del 198.18.0.0/24');
+    assert.match(result.output, /warning: .* from r1 to 198\.18\.0\.0\/24 lacks the next hop eth2 10\.0\.13\.3/u);
   });
 
   it('cannot pass if a node raises its port during a carrier loss, and keeps a storm inside', async () => {
@@ -384,6 +411,7 @@ describe('an existing lab', function () {
       ...['--on', 'root@127.0.0.1', '--heartbeat', '10s'],
     );
     await run.waitForOutput(/staticd .* paused \(/);
+    await run.waitForOutput(/sw: stopped/u);
     await waitForFaultsInR1();
     await runOk(
       'nft',
