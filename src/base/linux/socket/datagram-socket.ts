@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { canonicalAddress, type IpFamily } from '../../net/ip-address.ts';
-import { formatIpBytes } from '../rtnetlink/address.ts';
+import { canonicalAddress, formatAddress, type IpFamily } from '../../net/ip-address.ts';
+
 import { libc, SystemCallError } from '../syscall/libc.ts';
 import { replaceDescriptor } from '../syscall/namespaces.ts';
 import { bindToVrf, openClientSocket } from './node-socket.ts';
@@ -184,7 +184,7 @@ export function readLocalEndpoint(fd: number): { readonly address: string; reado
   const bytes = Buffer.alloc(SOCKADDR_BYTES);
   libc.getsockname(fd, bytes, Buffer.of(bytes.length, 0, 0, 0));
   const address = bytes.readUInt16LE(0) === AF.INET ? bytes.subarray(4, 8) : bytes.subarray(8, 24);
-  return { address: formatIpBytes(address), port: bytes.readUInt16BE(2) };
+  return { address: formatAddress(address), port: bytes.readUInt16BE(2) };
 }
 
 function findsRoute(call: () => void): boolean {
