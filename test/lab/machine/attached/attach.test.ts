@@ -96,7 +96,9 @@ describe('an existing lab', function () {
 
   /** Returns the state of all nodes, keyed by node and aspect. */
   async function readNodeState(): Promise<Readonly<Record<string, string>>> {
-    const script = Object.values(STATE_COMMANDS).join('; echo @@@; ');
+    // A link that has just returned repeats its duplicate address detection.
+    const waitForDad = `timeout 10 sh -c 'while ip -6 address show tentative | grep -q .; do sleep 0.5; done'`;
+    const script = `${waitForDad}; ${Object.values(STATE_COMMANDS).join('; echo @@@; ')}`;
     const state: Record<string, string> = {};
     for (const node of NODES) {
       const parts = (await inNode(node, script)).split('@@@\n');
