@@ -68,7 +68,7 @@ describe('a lab with QEMU guests behind the datapath of vrnetlab @extended', fun
   describe('when chaos attaches to it', () => {
     const readDatapaths = (): Promise<string> =>
       runOk(`for node in vm1 vm2; do docker exec clab-vms-$node sh -c '
-        nft list tables; tc qdisc show; for n in 1 2; do tc filter show dev tap$n ingress; done'; done`);
+        nft list tables; tc qdisc show | sort; for n in 1 2; do tc filter show dev tap$n ingress; done'; done`);
 
     before(() =>
       runOk(`${CONTAINERLAB} deploy --topo ${LAB}/vms.clab.yml
