@@ -166,7 +166,7 @@ describe('a probe with flows', () => {
   it('names the worst flow, and does not warn about the lab', () => {
     assert.match(
       listNotices(run),
-      /users: 64 of 64 flows were hit\. The worst was flow \d+ \(source port \d+\), which lost every packet from 10(\.0\d+)? s for (2\.9|3)/u,
+      /users: 64 of 64 flows lost packets\. The worst was flow \d+ \(source port \d+\), with an outage from 10(\.0\d+)? s/u,
     );
     assert.doesNotMatch(listNotices(run), /one path|bond member|uplink/u);
   });

@@ -3,46 +3,47 @@ import { formatNs } from '../../../base/text/format.ts';
 interface FlowOutage {
   readonly flow: number;
   readonly fromNs: number;
-  /** Infinity if the flow has not recovered. */
-  readonly toNs: number;
+  readonly lengthNs: number;
+  readonly hasEnded: boolean;
 }
 
-/** Finds the longest outage of a single flow. An outage lasts from a lost packet to the next packet that arrives. */
+/**
+ * Finds the flow with the longest outage, which lasts from sending a packet until that packet or a later one arrives.
+ * This includes the normal latency, so the length only ranks the flows. The evaluation measures the outage.
+ */
 export class FlowOutages {
   /** The flows that are down, each with the start of its outage. */
   readonly #downSinceNs = new Map<number, number>();
-  readonly #hitFlows = new Set<number>();
+  readonly #lossyFlows = new Set<number>();
   #worst: FlowOutage | undefined;
   #lastNs = 0;
 
-  /** Call it for each round, in send order. */
-  add(lostFlows: readonly number[], sentNs: number): void {
+  /** Call it for each round, in send order. A lost packet arrives at infinity. */
+  add(arrivalsNs: readonly number[], sentNs: number): void {
     this.#lastNs = sentNs;
-    if (lostFlows.length + this.#downSinceNs.size === 0) return;
-    const lost = new Set(lostFlows);
-    for (const [flow, fromNs] of this.#downSinceNs) {
-      if (lost.has(flow)) continue;
-      this.#downSinceNs.delete(flow);
-      this.#worst = this.#selectLonger(this.#worst, { flow, fromNs, toNs: sentNs });
-    }
-    for (const flow of lostFlows) {
-      this.#hitFlows.add(flow);
-      if (!this.#downSinceNs.has(flow)) this.#downSinceNs.set(flow, sentNs);
+    for (const [flow, arrivalNs] of arrivalsNs.entries()) {
+      const fromNs = this.#downSinceNs.get(flow) ?? sentNs;
+      if (arrivalNs === Infinity) {
+        this.#lossyFlows.add(flow);
+        this.#downSinceNs.set(flow, fromNs);
+      } else {
+        this.#downSinceNs.delete(flow);
+        this.#keepIfLonger(flow, fromNs, arrivalNs, true);
+      }
     }
   }
 
-  /** Returns undefined if no flow was hit. */
-  describe(flowCount: number, nameFlow: (flow: number) => string): string | undefined {
-    let worst = this.#worst;
-    for (const [flow, fromNs] of this.#downSinceNs) worst = this.#selectLonger(worst, { flow, fromNs, toNs: Infinity });
-    if (worst === undefined) return undefined;
-    const { flow, fromNs, toNs } = worst;
-    const length = toNs === Infinity ? 'until the end of the run' : `for ${formatNs(toNs - fromNs)}`;
-    return `${this.#hitFlows.size} of ${flowCount} flows were hit. The worst was ${nameFlow(flow)}, which lost every packet from ${formatNs(fromNs)} ${length}`;
+  /** Returns undefined if no flow lost a packet. The note counts its time from `originNs`. */
+  describe(flowCount: number, originNs: number, nameFlow: (flow: number) => string): string | undefined {
+    for (const [flow, fromNs] of this.#downSinceNs) this.#keepIfLonger(flow, fromNs, this.#lastNs, false);
+    if (this.#worst === undefined || this.#lossyFlows.size === 0) return undefined;
+    const { flow, fromNs, hasEnded } = this.#worst;
+    const end = hasEnded ? '' : ' until the end of the run';
+    return `${this.#lossyFlows.size} of ${flowCount} flows lost packets. The worst was ${nameFlow(flow)}, with an outage from ${formatNs(fromNs - originNs)}${end}`;
   }
 
-  #selectLonger(first: FlowOutage | undefined, second: FlowOutage): FlowOutage {
-    const getLengthNs = ({ fromNs, toNs }: FlowOutage): number => Math.min(toNs, this.#lastNs) - fromNs;
-    return first !== undefined && getLengthNs(first) >= getLengthNs(second) ? first : second;
+  #keepIfLonger(flow: number, fromNs: number, toNs: number, hasEnded: boolean): void {
+    const lengthNs = toNs - fromNs;
+    if (lengthNs > (this.#worst?.lengthNs ?? -1)) this.#worst = { flow, fromNs, lengthNs, hasEnded };
   }
 }

@@ -1,12 +1,11 @@
 interface Round {
   readonly sentNs: number;
-  /** An `ARRIVAL` for each flow. */
-  readonly arrivals: Uint8Array;
+  /** For each flow. Infinity until its packet arrives. */
+  readonly arrivalsNs: number[];
   missingCount: number;
   lastArrivalNs: number;
 }
 
-const ARRIVAL = { none: 0, inTime: 1, late: 2 } as const;
 /** Limits the memory that a long outage needs. A packet that arrives after this many later failed rounds is lost. */
 const MAX_FAILED_ROUNDS = 10_000;
 
@@ -27,27 +26,32 @@ export class FlowRounds {
   }
 
   open(sequence: number, sentNs: number): void {
-    const arrivals = new Uint8Array(this.flowCount);
-    this.#rounds.set(sequence, { sentNs, arrivals, missingCount: this.flowCount, lastArrivalNs: sentNs });
+    const arrivalsNs = new Array<number>(this.flowCount).fill(Infinity);
+    this.#rounds.set(sequence, { sentNs, arrivalsNs, missingCount: this.flowCount, lastArrivalNs: sentNs });
   }
 
   /** Returns the time of the round's last answer, if this call has completed the round. Duplicates count once. */
   answer(sequence: number, flow: number, atNs: number): number | undefined {
     const round = this.#rounds.get(sequence);
-    if (round?.arrivals[flow] !== ARRIVAL.none) return undefined;
-    round.arrivals[flow] = atNs - round.sentNs > this.#timeoutNs ? ARRIVAL.late : ARRIVAL.inTime;
+    if (round?.arrivalsNs[flow] !== Infinity) return undefined;
+    round.arrivalsNs[flow] = atNs;
     round.lastArrivalNs = Math.max(round.lastArrivalNs, atNs);
     round.missingCount -= 1;
     return round.missingCount === 0 ? round.lastArrivalNs : undefined;
   }
 
-  /** Returns the flows that had no answer in time. Call it once for each round, when its result is decided. */
-  takeLostFlows(sequence: number): readonly number[] {
-    const { arrivals, missingCount } = this.#rounds.get(sequence)!;
+  /**
+   * Returns when each flow was answered, or Infinity if that was not in time. Call it once for each round, when its result
+   * is decided.
+   */
+  takeArrivals(sequence: number): readonly number[] {
+    const { sentNs, arrivalsNs, missingCount } = this.#rounds.get(sequence)!;
     if (missingCount === 0) this.#rounds.delete(sequence);
     else if (this.#failed.push(sequence) > MAX_FAILED_ROUNDS) this.#rounds.delete(this.#failed.shift()!);
-    const lost: number[] = [];
-    for (let flow = 0; flow < arrivals.length; flow += 1) if (arrivals[flow] !== ARRIVAL.inTime) lost.push(flow);
-    return lost;
+    return arrivalsNs.map((ns) => (ns - sentNs > this.#timeoutNs ? Infinity : ns));
   }
+}
+
+export function countLostFlows(arrivalsNs: readonly number[]): number {
+  return arrivalsNs.filter((ns) => ns === Infinity).length;
 }

@@ -2,7 +2,7 @@ import type { WatchContext } from '../../observe/watch.ts';
 import type { FlowReport } from '../packets/flow-report.ts';
 import type { TrackedFlows } from '../packets/packet-tracker.ts';
 import { FlowOutages } from './flow-outages.ts';
-import { FlowRounds } from './flow-rounds.ts';
+import { countLostFlows, FlowRounds } from './flow-rounds.ts';
 import { FLOW_SPREAD_KEY } from './flows.ts';
 import { explainUnspreadFlows, type FlowTraffic } from './spread-runtime.ts';
 
@@ -37,12 +37,11 @@ export class ProbeFlows implements TrackedFlows {
     });
   }
 
-  publish(lostFlows: readonly number[] | null, sentNs: number, knownNs: number): void {
+  publish(arrivalsNs: readonly number[] | null, sentNs: number, knownNs: number): void {
     const { count, sendOffsetNs = 0 } = this.#options;
     const sinceNs = sentNs - sendOffsetNs;
-    this.#context.set(`${this.#context.id}.hit`, lostFlows && lostFlows.length / count, knownNs, sinceNs);
-    if (lostFlows !== null && sinceNs >= this.#timelineStartNs)
-      this.#outages.add(lostFlows, sinceNs - this.#timelineStartNs);
+    this.#context.set(`${this.#context.id}.hit`, arrivalsNs && countLostFlows(arrivalsNs) / count, knownNs, sinceNs);
+    if (arrivalsNs !== null && sinceNs >= this.#timelineStartNs) this.#outages.add(arrivalsNs, sinceNs);
   }
 
   /** Takes a report whose `receiverIndexes` are flows. In the result, each complete round is one received packet. */
@@ -72,7 +71,7 @@ export class ProbeFlows implements TrackedFlows {
 
   finish(): void {
     const { id, linkNamespace } = this.#context;
-    const summary = this.#outages.describe(this.#options.count, this.nameFlow);
+    const summary = this.#outages.describe(this.#options.count, this.#timelineStartNs, this.nameFlow);
     if (summary !== undefined)
       this.#context.emit(linkNamespace.now(), { type: 'notice', message: `${id}: ${summary}` });
   }

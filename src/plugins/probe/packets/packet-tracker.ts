@@ -1,7 +1,7 @@
 import { increment } from '../../../base/collections/maps.ts';
 import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
-import type { FlowRounds } from '../flows/flow-rounds.ts';
+import { countLostFlows, type FlowRounds } from '../flows/flow-rounds.ts';
 import type { ProbeOkThreshold } from '../probe.ts';
 import { encodeDelays, type EncodedDelays, type PacketDelay } from './delay-samples.ts';
 import { WaitReporter, type PacketWait } from './wait-reporter.ts';
@@ -42,9 +42,9 @@ export interface PacketBatch {
 
 /** With several flows, each packet of a tracker is a round. Only the loss counts the packets of the single flows. */
 export interface TrackedFlows {
-  readonly rounds: Pick<FlowRounds, 'flowCount' | 'takeLostFlows'>;
+  readonly rounds: Pick<FlowRounds, 'flowCount' | 'takeArrivals'>;
   /** Called for each round, in send order. Null means unknown. */
-  publish(lostFlows: readonly number[] | null, sentNs: number, knownNs: number): void;
+  publish(arrivalsNs: readonly number[] | null, sentNs: number, knownNs: number): void;
 }
 
 export interface PacketTrackerOptions extends ProbeOkThreshold {
@@ -319,10 +319,10 @@ export class PacketTracker {
       this.#publish(null, null, gapNs, knownNs);
       this.#options.flows?.publish(null, gapNs, knownNs);
     }
-    const lostFlows = this.#options.flows?.rounds.takeLostFlows(sequence);
-    if (lostFlows !== undefined) {
-      if (answered === false) this.#lostCounts.set(sequence, lostFlows.length);
-      this.#options.flows?.publish(answered === null ? null : lostFlows, sentNs, knownNs);
+    const arrivalsNs = this.#options.flows?.rounds.takeArrivals(sequence);
+    if (arrivalsNs !== undefined) {
+      if (answered === false) this.#lostCounts.set(sequence, countLostFlows(arrivalsNs));
+      this.#options.flows?.publish(answered === null ? null : arrivalsNs, sentNs, knownNs);
     }
     if (answered === true && this.#options.skipsBuckets === true) this.#reportWait(sequence, knownNs);
     let ok = answered;

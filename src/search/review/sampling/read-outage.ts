@@ -55,11 +55,13 @@ export function readOutage(signals: SignalLog, indicator: Indicator, window: Rea
       ? lastsUntilRepair(indicator, episodes, condition, log)
       : outlastsRun(indicator, episodes, condition, log);
   const toRelativeMs = (ns: number): number => Math.round(ns / NS_PER_MS - originMs);
+  // The signal counts only lost packets, so it does not show which flows have waited.
+  const hitRatio = indicator.spread === undefined ? 0 : findHighest(signals, indicator.spread.hitSignal, span);
   return {
     of,
     value: isPermanent ? Infinity : hasGap ? null : lengthMs,
     ...(!hasGap && { boundsMs: [lengthNs.low / NS_PER_MS, lengthNs.high / NS_PER_MS] }),
-    ...(indicator.spread && { hitRatio: findHighest(signals, indicator.spread.hitSignal, span) }),
+    ...(hitRatio > 0 && { hitRatio }),
     spans: seen
       .filter((_, i) => i < MAX_SPANS - 1 || i === seen.length - 1)
       .map(({ fromNs, toNs }) => [toRelativeMs(fromNs), toRelativeMs(toNs)]),

@@ -31,6 +31,8 @@ describe('a tracker with flows', () => {
   const delay = fc.oneof({ weight: 5, arbitrary: fc.integer({ min: 1, max: 300 }) }, fc.constant(Infinity));
   const round = fc.array(delay, { minLength: FLOWS, maxLength: FLOWS });
 
+  const listLost = (arrivalsNs) => arrivalsNs.flatMap((ns, flow) => (ns === Infinity ? flow : []));
+
   /** Reports once per round, and delivers every packet twice. */
   function track(delaysMs: number[][]) {
     const rounds = new FlowRounds(FLOWS, TIMEOUT_MS * MS);
@@ -40,7 +42,7 @@ describe('a tracker with flows', () => {
         timeoutNs: TIMEOUT_MS * MS,
         windowNs: WINDOW_ROUNDS * INTERVAL_MS * MS,
         lossBelow: 0.3,
-        flows: { rounds, publish: (lost) => seen.lost.push(lost) },
+        flows: { rounds, publish: (arrivalsNs) => seen.lost.push(listLost(arrivalsNs!)) },
       },
       {
         onOkChange: (value, sentNs) => seen.ok.set(sentNs / MS / INTERVAL_MS, value),
@@ -92,21 +94,34 @@ describe('a tracker with flows', () => {
 });
 
 describe('the worst flow', () => {
+  const LOST = Infinity;
+  /** Takes the delays of three flows in milliseconds, for a round every 10 ms. */
   const describeRounds = (...rounds: number[][]) => {
     const outages = new FlowOutages();
-    for (const [i, lost] of rounds.entries()) outages.add(lost, (i + 1) * 10 * MS);
-    return outages.describe(4, (flow) => `#${flow}`);
+    for (const [i, delaysMs] of rounds.entries()) {
+      const sentNs = (101 + i) * 10 * MS;
+      const arrivalsNs = delaysMs.map((ms) => sentNs + ms * MS);
+      outages.add(arrivalsNs, sentNs);
+    }
+    return outages.describe(3, 1000 * MS, (flow) => `#${flow}`);
   };
 
   it('has the longest outage of its own, and not the most lost packets', () => {
     assert.equal(
-      describeRounds([0], [0], [2], [0, 2], [0, 2], []),
-      '2 of 4 flows were hit. The worst was #2, which lost every packet from 30 ms for 30 ms',
+      describeRounds([LOST, 1, 1], [LOST, 1, 1], [1, 1, LOST], [LOST, 1, LOST], [LOST, 1, LOST], [1, 1, 1]),
+      '2 of 3 flows lost packets. The worst was #2, with an outage from 30 ms',
     );
   });
 
+  it('can be one whose packets waited', () => {
+    assert.match(describeRounds([LOST, 1, 1], [1, 1, 1], [1, 900, 1], [1, 890, 1])!, /#1, with an outage from 30 ms$/);
+  });
+
   it('can be one that never recovers', () => {
-    assert.match(describeRounds([0], [1], [1], [1])!, /#1, which lost every packet from 20 ms until the end/);
+    assert.match(
+      describeRounds([LOST, 1, 1], [1, LOST, 1], [1, LOST, 1], [1, LOST, 1])!,
+      /#1, with an outage from 20 ms until the end/,
+    );
   });
 });
 
