@@ -110,7 +110,8 @@ export function evaluateRun(
   });
   const randomEffects = listRandomEffects(run.plan.steps, dose.faults, times);
   const hasUnspreadFlows = events.some((event) => event.type === 'notice' && event.key === FLOW_SPREAD_KEY);
-  const passNotes = listPassNotes(run, { checks, dose, randomEffects, hasUnspreadFlows });
+  const lostPaths = host.find((event) => event.type === 'paths-lost')?.what;
+  const passNotes = listPassNotes(run, { checks, dose, randomEffects, hasUnspreadFlows, lostPaths });
   const decided = decideRun(listClaims(run.plan, assertionChecks), findings, checks, passNotes);
   // A fault that lasted too long, or a check without data, is probably a consequence of the manual change.
   const shouldBlameManualChange =

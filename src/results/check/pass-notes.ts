@@ -1,4 +1,4 @@
-/** The notes that follow the reason for a pass if the run has tested less than it seems. */
+/** The notes that follow the reason for a pass if the run has tested less than it seems, or has left a path down. */
 import { joinFirst, unique } from '../../base/collections/lists.ts';
 import { formatCount, formatList } from '../../base/text/format.ts';
 import { getStepName } from '../../experiment/plan/steps/step-hints.ts';
@@ -10,10 +10,11 @@ const MAX_BATCH_NOTES = 5;
 interface NoteEvidence extends Pick<RunResult, 'checks' | 'dose'> {
   readonly randomEffects: readonly RandomEffect[];
   readonly hasUnspreadFlows?: boolean;
+  readonly lostPaths?: string | undefined;
 }
 
 export function listPassNotes({ plan }: RunFile, evidence: NoteEvidence): readonly string[] {
-  const { checks, dose, randomEffects, hasUnspreadFlows = false } = evidence;
+  const { checks, dose, randomEffects, hasUnspreadFlows = false, lostPaths } = evidence;
   if (plan.isEmptiedByOnly === true) return ["no fault was injected, because 'only' excludes every fault"];
   const signals = checks.flatMap(({ untouched = [] }) => untouched);
   return [
@@ -21,6 +22,7 @@ export function listPassNotes({ plan }: RunFile, evidence: NoteEvidence): readon
     ...(signals.length === 0 ? [] : [describeUntouched(signals)]),
     ...describeMissedEffects(randomEffects),
     ...(hasUnspreadFlows ? ['the flows may not have spread over all equal paths'] : []),
+    ...(lostPaths === undefined ? [] : [`after the run, ${lostPaths}`]),
   ];
 }
 

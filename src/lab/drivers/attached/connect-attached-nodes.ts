@@ -20,6 +20,7 @@ import { isPoweredOff, type LabContext } from '../lab.ts';
 import { toWireSpecs } from '../network/wire-specs.ts';
 import { AttachedPower } from './attached-power.ts';
 import { forwardTaps, hasRedirectedTaps, TAPS_TABLE, type Taps } from './forward-taps.ts';
+import { guardProbes, PROBE_GUARD_TABLE } from './guard-probes.ts';
 import { guardStorms, STORM_GUARD_TABLE } from './guard-storms.ts';
 import { prepareCarrierLoss } from './shutdown-ends.ts';
 import { VmCarriers, type VmLinkEnd } from './vm-carriers.ts';
@@ -47,6 +48,13 @@ interface WiredLab extends AttachedNodes {
   /** The links that allow faults, with the kernel's interface names. */
   readonly links: readonly TopologyLink[];
   readonly context: LabContext;
+}
+
+/** An nftables table that keeps the packets of a run in the lab. */
+interface Guard {
+  readonly table: string;
+  readonly subject: string;
+  readonly install: () => void;
 }
 
 /** Starts monitoring the nodes, and prepares the links and nodes for the run's faults. It journals every change first. */
@@ -141,22 +149,18 @@ async function prepareNode(node: ContainerNode, lab: WiredLab): Promise<void> {
     await context.journal?.(`${node.name}: restore the tc redirects of the VM`, undo);
   }
   forwardTaps(node, taps);
-  if (needsStormGuard(node, lab)) {
-    await context.journal?.(`${node.name}: remove the storm filter`, {
-      do: 'remove-table',
-      node: ref,
-      table: STORM_GUARD_TABLE,
-    });
+  for (const { table, subject, install } of listGuards(node, lab)) {
+    await context.journal?.(`${node.name}: remove the ${subject} filter`, { do: 'remove-table', node: ref, table });
+    install();
   }
-  guardNode(node, lab);
 }
 
-function needsStormGuard({ name }: ContainerNode, { links, context }: WiredLab): boolean {
-  return context.faultScope?.hasStorm === true && listNodeInterfaces(name, links).length > 0;
-}
-
-function guardNode(node: ContainerNode, lab: WiredLab): void {
-  if (needsStormGuard(node, lab)) guardStorms(node, lab.topology, listNodeInterfaces(node.name, lab.links));
+function listGuards(node: ContainerNode, { topology, links, context }: WiredLab): readonly Guard[] {
+  const devices = listNodeInterfaces(node.name, links);
+  if (devices.length === 0) return [];
+  const probes = { table: PROBE_GUARD_TABLE, subject: 'probe', install: () => guardProbes(node, topology) };
+  const storms = { table: STORM_GUARD_TABLE, subject: 'storm', install: () => guardStorms(node, topology, devices) };
+  return context.faultScope?.hasStorm === true ? [probes, storms] : [probes];
 }
 
 async function createPower(node: ContainerNode, lab: WiredLab, vmCarriers: VmCarriers): Promise<AttachedPower> {
@@ -171,7 +175,7 @@ async function createPower(node: ContainerNode, lab: WiredLab, vmCarriers: VmCar
   const hooks = {
     prepareNetns(): void {
       vmCarriers.onBoot(node);
-      guardNode(node, lab);
+      for (const { install } of listGuards(node, lab)) install();
     },
     onLinksChanged: () => vmCarriers.update(),
     async finishBoot(signal: AbortSignal): Promise<void> {

@@ -40,7 +40,10 @@ export async function startLeftoverCheck(
     addFingerprint('after', leftovers);
     if (leftovers.length > 0) hostLog.add({ type: 'left-behind', what: leftovers });
     const lostPaths = await findLostPaths?.();
-    if (lostPaths !== undefined) print(`warning: an equal-cost path has not returned after the run: ${lostPaths}`);
+    if (lostPaths !== undefined) {
+      hostLog.add({ type: 'paths-lost', what: lostPaths });
+      print(`warning: an equal-cost path has not returned after the run: ${lostPaths}`);
+    }
     for (const change of findSysctlChanges?.() ?? []) {
       print(`warning: a container of the lab or another program changed the machine's ${change}`);
     }

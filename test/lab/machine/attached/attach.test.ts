@@ -291,6 +291,37 @@ describe('an existing lab', function () {
     const result = await runStep('thinned', `at: 0s, for: 1s, exec: { node: r1, argv: [sh, -c, ${route}], undo: [] }`);
     await inNode('r1', 'ip route del 198.18.0.0/24');
     assert.match(result.output, /warning: .* from r1 to 198\.18\.0\.0\/24 lacks the next hop eth2 10\.0\.13\.3/u);
+    assert.match(await machine().read('/root/thinned/summary.md'), /lacks the next hop eth2/u);
+  });
+
+  it('keeps test packets inside if a node has only the default route of the management network', async () => {
+    await inNode('sw', 'ip address add 172.31.0.9/24 dev br0; sysctl -w net.ipv4.ip_forward=1');
+    await inNode('r1', 'ip route add 198.18.0.0/24 via 172.31.0.9');
+    // The machine counts the packets that reach it, and drops them.
+    const rules = ['198.18.0.1', '198.18.0.2', '198.18.0.3'].map((to) => `ip daddr ${to} counter drop`).join('; ');
+    await runOk('nft', `table ip outside { chain in { type filter hook prerouting priority -300; ${rules}; }; }`);
+    await machine().write(
+      '/root/stray.yml',
+      JSON.stringify({
+        name: 'stray',
+        lab: { attach: 'ring' },
+        probes: {
+          forwarded: { icmp: { from: 'r1', to: '198.18.0.1' } },
+          local: { icmp: { from: 'sw', to: '198.18.0.2', source: '172.31.0.9' } },
+          flow: { udp: { from: 'r1', to: 'r2', address: '198.18.0.2' } },
+          managed: { icmp: { from: 'sw', to: '198.18.0.3' } },
+        },
+        ready: { that: ['not forwarded.ok', 'not local.ok', 'not flow.ok'], hold: '1s' },
+        timeline: [{ id: 'idle', at: '0s', act: { as: 'r1', argv: ['true'] } }],
+        recovery: '1s',
+      }),
+    );
+    const result = await machine().chaos('run', '/root/stray.yml', '--out', '/root/stray');
+    const counters = await runOk('sh', '-c', 'nft list table ip outside; nft delete table ip outside');
+    await inNode('r1', 'ip route del 198.18.0.0/24');
+    await inNode('sw', 'ip address del 172.31.0.9/24 dev br0');
+    assert.match(counters, /packets 0 .*packets 0 .*packets [1-9]/su, `${counters}${result.output}`);
+    assert.deepEqual(await readNodeState(), initialState);
   });
 
   it('cannot pass if a node raises its port during a carrier loss, and keeps a storm inside', async () => {
