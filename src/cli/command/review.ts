@@ -168,8 +168,9 @@ async function validateInputs(
   }
 }
 
-function formatStage({ progress, surveying, topologies, setup }: Review): string {
-  if (setup !== undefined) {
+function formatStage({ progress, surveying, topologies, cases }: Review): string {
+  // The first case has no failure.
+  if (cases.length > 1) {
     const samples = `${progress.done} of ${progress.planned} planned samples`;
     return progress.done < progress.planned ? samples : `${samples}; confirming the findings`;
   }

@@ -43,12 +43,13 @@ export function describeUntested(
       ? 'Two failures at the same time.'
       : 'The worst moment of pairs. The limit does not apply to them.',
     `The traffic of a node that is powered off, or whose only link fails.${unjudged.length > 0 ? ` No other traffic is left in ${abbreviate(unjudged)}.` : ''}`,
-    'Other seeds, which change the distance between the timers of two nodes.',
+    !isRealTime && 'Other seeds, which change the distance between the timers of two nodes.',
     unconverged.length > 0 &&
       `The worst moment of ${abbreviate(unconverged)}. The search cannot rule out a longer outage there.`,
     random.length > 0 && `Other patterns of ${formatList(random)} than one random pattern for each seed.`,
-    oneWay.length > 0 && `The worst moment of the repair after ${formatList(oneWay)}.`,
-    'Other moments of a failure that cost at most one packet at two moments, and of its repair if that did so too.',
+    !isRealTime && oneWay.length > 0 && `The worst moment of the repair after ${formatList(oneWay)}.`,
+    !isRealTime &&
+      'Other moments of a failure that cost at most one packet at two moments, and of its repair if that did so too.',
     unspread.length > 0 && `Every equal path. ${unspread.map(toSentence).join(' ')}`,
     dead.length > 0 && `Problems that exist even without a failure: ${abbreviate(dead)}.`,
     describeOmitted(setup),

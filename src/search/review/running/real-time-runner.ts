@@ -1,7 +1,9 @@
-import { sumBy } from '../../../base/collections/lists.ts';
+import { joinFirst, sumBy } from '../../../base/collections/lists.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
 import { SerialQueue } from '../../../base/collections/serial-queue.ts';
+import { formatCount } from '../../../base/text/format.ts';
 import { NS_PER_MS } from '../../../input/scenario/units.ts';
+import { formatConditionState } from '../../../results/check/explain/format-condition-state.ts';
 import { listFailures, toStepFaults } from '../lab/failures.ts';
 import { formatCondition } from '../lab/indicators.ts';
 import type { ReviewReport } from '../report/review-report.ts';
@@ -19,7 +21,6 @@ import {
   toSteadyDraft,
   toSurveyDraft,
 } from './real-time-drafts.ts';
-import { formatCount } from '../../../base/text/format.ts';
 
 /** Unless `--recovery` is given, a lab that has been healthy for this long has recovered. */
 const MAX_HEALTHY_MS = 30_000;
@@ -27,6 +28,7 @@ const MAX_HEALTHY_MS = 30_000;
 const RESULT_DELAY_MS = 4000;
 /** The time that a run needs to attach, to watch the lab before its failure, and to compare the nodes afterwards. */
 const RUN_OVERHEAD_MS = READY_MS + 12_000;
+const MAX_NAMED_CONDITIONS = 3;
 
 export interface RealTimeOptions {
   readonly losesUnsaved: boolean;
@@ -57,11 +59,16 @@ export class RealTimeRunner implements ReviewRunner {
     const key = JSON.stringify([draft.name, draft['timeline'], draft['sweep']]);
     if (draft.startsFromBoot !== true) this.#results.delete(key);
     return getOrCreate(this.#results, key, () =>
-      this.#queue.run(() => this.#runNow(side, draft, read)),
+      this.#queue.run(() =>
+        this.#runNow(side, draft, read).catch((error: unknown) => {
+          if (error instanceof Error) this.#abort ??= error;
+          throw error;
+        }),
+      ),
     ) as Promise<Result>;
   }
 
-  /** @throws if the lab did not recover from the last failure */
+  /** @throws if the lab did not recover from the last failure, or if a run was interrupted or could not start */
   throwIfAborted(): void {
     if (this.#abort !== undefined) throw this.#abort;
   }
@@ -117,12 +124,15 @@ export class RealTimeRunner implements ReviewRunner {
   ): Result {
     const { report, events, signals } = run;
     const { id } = scheduled.reviewCase;
-    if (report.run.endReason !== 'completed' || events.some(({ type }) => type === 'not-recovered')) {
-      const problem = events.some(({ type }) => type === 'not-recovered')
+    const conditions = events.find((event) => event.type === 'not-recovered')?.conditions;
+    if (report.run.endReason !== 'completed' || conditions !== undefined) {
+      const problem = conditions
         ? `did not recover from ${id} within ${MAX_RECOVERY_MS / 60_000} minutes`
         : `failed before or during ${id}`;
+      const unmet = (conditions ?? []).filter(({ value }) => value !== true).map(formatConditionState);
+      const details = unmet.length === 0 ? '' : `${joinFirst(unmet, MAX_NAMED_CONDITIONS, '; ')}; `;
       this.#abort = this.#options.createAbort(
-        `the lab ${problem}, so no further failure was tried (see ${run.keep('last-run')})`,
+        `the lab ${problem}, so no further failure was tried (${details}see ${run.keep('last-run')})`,
       );
     }
     const { timing: original } = scheduled;
