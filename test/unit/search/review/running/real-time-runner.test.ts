@@ -7,7 +7,7 @@ const settings = { kinds: ['carrier-loss'], depth: 1, moments: 1, excluded: ['ca
 const topology = { nodes: [] };
 
 /** Each run has its failure from 5 s to 35 s, and ends at 200 s with the given event. */
-function createAudit(lastEvent: 'recovered' | 'not-recovered') {
+function createAudit(lastEvent: 'recovered' | 'not-recovered' | 'interrupted') {
   const log: string[] = [];
   const drafts = [];
   const cases = listFailures(links, settings).map((failure) => ({
@@ -32,7 +32,7 @@ function createAudit(lastEvent: 'recovered' | 'not-recovered') {
   };
   const run = {
     report: { run: { endReason: 'completed' } },
-    events: [{ type: lastEvent }],
+    events: [{ type: lastEvent, conditions: [{ text: 'ping.answered', value: false, signals: {} }] }],
     signals: { times: { endNs: 200e9, steps: new Map([['failure', { scheduled: { start: 5e9, end: 35e9 } }]]) } },
     keep: (name) => name,
   };
@@ -40,6 +40,7 @@ function createAudit(lastEvent: 'recovered' | 'not-recovered') {
     async run(_side, draft, read) {
       drafts.push(draft);
       await new Promise(setImmediate);
+      if (lastEvent === 'interrupted') throw new Error('interrupted');
       log.push('ended');
       return read(run);
     },
@@ -89,7 +90,13 @@ describe('the audit of a running lab', () => {
     const { drafts, cases, tryCase } = createAudit('not-recovered');
     const [first, second] = await Promise.allSettled(cases.map((each) => tryCase(each)));
     assert.equal(first.status, 'fulfilled');
-    assert.match(second.reason.message, /did not recover from carrier-loss a~b within 5 minutes/u);
+    assert.match(second.reason.message, /did not recover from carrier-loss a~b within 5 minutes.*\(ping\.answered/u);
     assert.equal(drafts.length, 1);
+  });
+
+  it('announces no further failure after an interrupt', async () => {
+    const { log, cases, tryCase } = createAudit('interrupted');
+    await Promise.allSettled(cases.map((each) => tryCase(each)));
+    assert.deepEqual(log.slice(1), ['trying carrier-loss a~b for 30s']);
   });
 });
