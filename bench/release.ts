@@ -42,7 +42,7 @@ async function measureTask(checkout: string, task: Task): Promise<readonly CpuSh
   };
   const { before = [], measured } = await task.prepare((name) => join(checkout, 'scenarios', `${name}.yml`), cwd);
   for (const args of before) await execute(args);
-  return Array.fromAsync(measured, execute);
+  return await Array.fromAsync(measured, execute);
 }
 
 export function geometricMean(values: readonly number[]): number {
