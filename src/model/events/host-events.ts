@@ -75,7 +75,7 @@ export const hostEventBodySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('engine-ended'), code: number.nullable(), signal: text.nullable() }),
   z.object({ type: z.literal('fingerprint'), when: z.enum(['before', 'after']), digest: text }),
   z.object({ type: z.literal('left-behind'), what: texts }),
-  /** After the run, routes of an existing lab still lack an equal-cost next hop. `what` describes them. */
+  /** A route of an existing lab lost an equal-cost next hop, and did not get it back by the end of the run. */
   z.object({ type: z.literal('paths-lost'), what: text }),
   /** The engine died. Lists the journal steps that another process undid, and those that failed. */
   z.object({
