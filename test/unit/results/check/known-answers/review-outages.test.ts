@@ -41,8 +41,10 @@ const SOURCES = {
       return true;
     });
     const probes = [{ id: 'mesh', kind: 'matrix', params: { timeout: S }, ok: { windowNs: 0 } }];
+    // A failed round has lost one of four flows.
+    const hit = pair.map(([atS, reaches]) => [atS, reaches ? 0 : 0.25]);
     // Another pair of the matrix never works.
-    const signals = { [PAIR]: pair, derived: pair, 'mesh.ok': [[-1, false]] };
+    const signals = { [PAIR]: pair, derived: pair, 'mesh.ok': [[-1, false]], hit };
     const { run, events } = makeRun({
       ...RUN,
       steps,
@@ -88,6 +90,23 @@ describe('back and a review', () => {
       );
     });
   }
+
+  it('take the share of the flows from lost packets, and leave it open if packets only waited', () => {
+    const read = (getDelayMs) => {
+      const { context, signal } = SOURCES.matrix(getDelayMs);
+      const indicator = { signal, resolutionMs: 100, spread: { flowCount: 4, hitSignal: 'hit' } };
+      const { value, hitRatio } = readOutage(context, indicator, {
+        phase: 'failure',
+        fromMs: 2000,
+        toMs: 32_000,
+        originMs: 2000,
+      });
+      assert.ok(Math.abs(value - 900) <= 100, String(value));
+      return hitRatio;
+    };
+    const wait = (atS) => (atS < 2 || atS >= 2.9 ? 1 : 1000 * (2.9 - atS) + 1);
+    assert.deepEqual([lose(2, 2.9), wait].map(read), [0.25, undefined]);
+  });
 
   it('take the slower path of a matrix for latency only under a delay fault', () => {
     const evaluate = (plan) =>
