@@ -29,7 +29,7 @@ params:
   earliest:
     default: 0%
     min: 0%
-    about: 'earliest failure after the first snapshot has arrived, as a part of the interval'
+    about: 'earliest failure after t = 0, as a part of the interval'
   latest: { default: 100%, min: 0%, about: 'latest failure, in the same way' }
 
 observe:
@@ -54,7 +54,7 @@ probes:
   # At the end, the ledger reads through the proxy, so it sees the same database as the users.
   orders: { ledger: { store: postgres, from: users, to: proxy, rate: 1/s, timeout: 900ms } }
 
-# The timeline starts when the first snapshot has arrived with the expected size.
+# The lab is ready when the first snapshot has arrived with the expected size. In simulated time, t = 0 is 5 to 65 s later.
 ready: { within: 3h, hold: 1s, that: [orders.ok, snapshots.pg-b.size > $size * 90%] }
 
 timeline:
