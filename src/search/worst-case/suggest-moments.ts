@@ -93,10 +93,12 @@ function listCycles(
 }
 
 function toMoments({ bursts, periodNs, description }: Stream, burst: TimeSpan, boundaryNs: number): TrafficMoments {
+  // The fault can keep a stream from sending again, as when its requests need a new connection.
+  const nextNs = bursts.find(({ toNs }) => toNs >= boundaryNs)?.fromNs ?? burst.toNs + periodNs;
   return {
     beforeNs: burst.fromNs - FRAME_DISTANCE_NS - boundaryNs,
     afterNs: burst.toNs + FRAME_DISTANCE_NS - boundaryNs,
-    dueNs: (bursts.find(({ toNs }) => toNs >= boundaryNs)?.fromNs ?? Infinity) - boundaryNs,
+    dueNs: nextNs - boundaryNs,
     periodNs,
     description,
   };
