@@ -88,8 +88,7 @@ function listPoints(
   const keepsFrames = exists(join(directory, FRAMES_FILE));
   const certainPoints = sharedUntilNs.map((atNs) => Math.min(findPointBeforeStep(atNs), stages.length - 1));
   const points = stages.map((stage, point): CheckpointPoint => {
-    const isCertain = certainPoints.includes(point) || (point === POINT.loaded && certainPoints.length > 0);
-    const sharing = isCertain ? 'certain' : stage === '' ? 'unlikely' : 'likely';
+    const sharing = certainPoints.includes(point) ? 'certain' : stage === '' ? 'unlikely' : 'likely';
     if (point === POINT.loaded) return { input: [run.build, run.buildId], sharing, minCpuMs: 0 };
     if (point > POINT.ready) return { input: stages[point - 1], sharing, minCpuMs: MIN_CPU_MS_BETWEEN_CHECKPOINTS };
     // The kernel decides before this point whether it captures frames.
