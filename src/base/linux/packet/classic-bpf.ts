@@ -19,15 +19,12 @@ export const BPF = {
   LOAD_BYTE_INDEXED: 0x50,
   /** X = k */
   SET_INDEX: 0x01,
-  /** A = A - k, A & k, A << k, A + X; X = A */
+  /** A = A - k, A & k, A << k; X = A */
   SUBTRACT: 0x14,
   AND: 0x54,
   SHIFT_LEFT: 0x64,
-  ADD_INDEX: 0x0c,
   MOVE_TO_INDEX: 0x07,
   JUMP_EQUAL: 0x15,
-  /** Jumps if A & k is not zero. */
-  JUMP_SET: 0x45,
   RETURN: 0x06,
 } as const;
 

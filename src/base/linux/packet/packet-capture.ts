@@ -27,42 +27,20 @@ export const SNAP_BYTES = 256;
 /** Larger than any packet that is passed to a device for segmentation offload. */
 export const WHOLE_FRAME_BYTES = 2 ** 17;
 
-const BFD_PORT = 3784;
-/** The first byte of an IPv4 header without options. */
-const PLAIN_IPV4 = 0x45;
-/**
- * The mask of the IPv4 fragment offset. The offset is non-zero in all fragments except the first, and those fragments
- * have no ports.
- */
-const FRAGMENT_OFFSET = 0x1fff;
-
 const jump = (label: string): BpfStep => jumpIf(0, label, label);
 
 /**
- * Matches control protocols: BPDUs (by destination address), ARP, VRRP (RFC 9568), OSPF (RFC 2328) and BFD (RFC 5881).
- * It also matches AH, because keepalived can authenticate VRRP with it. It handles up to two VLAN tags in addition to
- * the one that the kernel stripped. Offsets are from the Ethernet header, and X is the length of the tags.
+ * Matches the control protocols that observers decode: BPDUs (by destination address), ARP, VRRP (RFC 9568) and OSPF
+ * (RFC 2328). It also matches AH, because keepalived can authenticate VRRP with it. It handles up to two VLAN tags in
+ * addition to the one that the kernel stripped. Offsets are from the Ethernet header, and X is the length of the tags.
  */
 export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
-  instruction(BPF.LOAD_HALF, 12),
-  jumpIf(ETHER_TYPE.ipv4, '', 'maybe tagged'),
-  // A fast path for user traffic. The filter sees every frame on every wire, and nearly all of them are user traffic.
-  instruction(BPF.LOAD_BYTE, 23),
-  jumpIf(IP_PROTOCOL.icmp, 'ignore'),
-  jumpIf(IP_PROTOCOL.tcp, 'ignore'),
-  jumpIf(IP_PROTOCOL.udp, '', 'untagged'),
-  instruction(BPF.LOAD_BYTE, 14),
-  jumpIf(PLAIN_IPV4, '', 'untagged'),
-  instruction(BPF.LOAD_HALF, 20),
-  { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'ignore' },
-  instruction(BPF.LOAD_HALF, 36),
-  jumpIf(BFD_PORT, 'accept', 'ignore'),
-  { label: 'maybe tagged' },
-  jumpIf(ETHER_TYPE.vlan, 'tagged'),
-  jumpIf(ETHER_TYPE.qinq, 'tagged'),
-  { label: 'untagged' },
   instruction(BPF.SET_INDEX, 0),
-  jump('type'),
+  instruction(BPF.LOAD_HALF, 12),
+  // The filter sees every frame on every wire, and nearly all of them are untagged IPv4.
+  jumpIf(ETHER_TYPE.ipv4, 'ipv4'),
+  jumpIf(ETHER_TYPE.vlan, 'tagged'),
+  jumpIf(ETHER_TYPE.qinq, 'tagged', 'type'),
   { label: 'tagged' },
   instruction(BPF.LOAD_HALF, 16),
   jumpIf(ETHER_TYPE.vlan, 'tagged twice'),
@@ -80,29 +58,15 @@ export const CONTROL_TRAFFIC_FILTER: readonly BpfStep[] = [
   jumpIf(0x0180c200, '', 'ignore'),
   instruction(BPF.LOAD_HALF, 4),
   jumpIf(0, 'accept', 'ignore'),
-  { label: 'ipv4' },
-  instruction(BPF.LOAD_BYTE_INDEXED, 23),
-  jumpIf(IP_PROTOCOL.vrrp, 'accept'),
-  jumpIf(IP_PROTOCOL.ospf, 'accept'),
-  jumpIf(IP_PROTOCOL.ah, 'accept'),
-  jumpIf(IP_PROTOCOL.udp, '', 'ignore'),
-  instruction(BPF.LOAD_HALF_INDEXED, 20),
-  { code: BPF.JUMP_SET, k: FRAGMENT_OFFSET, yes: 'ignore' },
-  // Add the IPv4 header length to X.
-  instruction(BPF.LOAD_BYTE_INDEXED, 14),
-  instruction(BPF.AND, 0x0f),
-  instruction(BPF.SHIFT_LEFT, 2),
-  instruction(BPF.ADD_INDEX, 0),
-  instruction(BPF.MOVE_TO_INDEX, 0),
-  instruction(BPF.LOAD_HALF_INDEXED, 16),
-  jumpIf(BFD_PORT, 'accept', 'ignore'),
   { label: 'ipv6' },
   instruction(BPF.LOAD_BYTE_INDEXED, 20),
+  jump('protocol'),
+  { label: 'ipv4' },
+  instruction(BPF.LOAD_BYTE_INDEXED, 23),
+  jumpIf(IP_PROTOCOL.ah, 'accept'),
+  { label: 'protocol' },
   jumpIf(IP_PROTOCOL.vrrp, 'accept'),
   jumpIf(IP_PROTOCOL.ospf, 'accept'),
-  jumpIf(IP_PROTOCOL.udp, '', 'ignore'),
-  instruction(BPF.LOAD_HALF_INDEXED, 56),
-  jumpIf(BFD_PORT, 'accept', 'ignore'),
   { label: 'ignore' },
   instruction(BPF.RETURN, 0),
   { label: 'accept' },

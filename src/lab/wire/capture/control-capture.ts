@@ -28,7 +28,7 @@ export interface WireCapturePoint extends WireDirection {
 }
 
 /**
- * Captures control protocol frames (BPDU, ARP, VRRP, OSPF, BFD) on all links. A frame is captured when it enters a
+ * Captures control protocol frames (BPDU, ARP, VRRP, OSPF) on all links. A frame is captured when it enters a
  * link, before any fault, and again when it leaves, after loss and delay.
  */
 export class ControlCapture {

@@ -7,7 +7,7 @@ import type { WireDirection } from '../../../model/desired-state/desired-effect.
  */
 const MAX_FRAMES_PER_WINDOW = 20;
 const WINDOW_NS = 100e6;
-/** Just below the shortest protocol interval, which is 10 ms for VRRPv3 advertisements and BFD hellos. */
+/** Just below the shortest protocol interval, which is 10 ms for VRRPv3 advertisements. */
 const DUPLICATE_WINDOW_NS = 9e6;
 
 type FrameReport = Extract<LinkNamespaceReport, { type: 'frame' }>;

@@ -78,7 +78,6 @@ const CONTROL_FRAME_MATCHES: readonly string[] = [
   'meta protocol arp',
   'meta l4proto { 89, 112 }',
   'meta l4proto 51 @th,0,8 112',
-  'udp dport 3784',
 ];
 
 /**

@@ -20,12 +20,7 @@ function interpret(program: Buffer, frame: Buffer): number {
       else if (code === BPF.LOAD_HALF_INDEXED) a = frame.readUInt16BE(x + k);
       else if (code === BPF.LOAD_BYTE_INDEXED) a = frame.readUInt8(x + k);
       else if (code === BPF.SET_INDEX) x = k;
-      else if (code === BPF.AND) a &= k;
-      else if (code === BPF.SHIFT_LEFT) a <<= k;
-      else if (code === BPF.ADD_INDEX) a += x;
-      else if (code === BPF.MOVE_TO_INDEX) x = a;
       else if (code === BPF.JUMP_EQUAL) jump(a === k);
-      else if (code === BPF.JUMP_SET) jump((a & k) !== 0);
       else if (code === BPF.RETURN) return k;
       else assert.fail(`opcode ${String(code)}`);
     } catch (error) {
@@ -33,21 +28,6 @@ function interpret(program: Buffer, frame: Buffer): number {
       throw error;
     }
   }
-}
-
-/** Builds an IPv4 frame with a non-zero fragment offset. */
-function laterFragment(): Buffer {
-  const frame = ipv4(17, udp(49152, 3784));
-  frame.writeUInt16BE(185, 20);
-  return frame;
-}
-
-/** Builds a frame with IPv4 options, which shift the ports. */
-function withOptions(): Buffer {
-  const plain = ipv4(17, udp(49152, 3784));
-  const frame = Buffer.concat([plain.subarray(0, 34), Buffer.alloc(8, 1), plain.subarray(34)]);
-  frame.writeUInt8(0x47, 14);
-  return frame;
 }
 
 const FRAMES: readonly (readonly [name: string, frame: Buffer, isAccepted: boolean])[] = [
@@ -58,12 +38,8 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, isAccepted: boole
   ['VRRP behind an authentication header', ipv4(51, Buffer.of(112, 4)), true],
   ['OSPF', ospf(2, 1), true],
   ['OSPFv3', ospf(3, 1), true],
-  ['BFD', ipv4(17, udp(49152, 3784)), true],
-  ['BFD behind IP options', withOptions(), true],
-  ['BFD over IPv6', ipv6(17, udp(49152, 3784)), true],
-  ['a later fragment whose payload looks like the BFD port', laterFragment(), false],
-  ['other UDP', ipv4(17, udp(49152, 53)), false],
-  ["UDP from BFD's port", ipv4(17, udp(3784, 49152)), false],
+  ['BFD, which no observer decodes', ipv4(17, udp(49152, 3784)), false],
+  ['BFD over IPv6', ipv6(17, udp(49152, 3784)), false],
   ['TCP', ipv4(6, tcp(40000, 3784)), false],
   ['other IPv6', ipv6(58, Buffer.alloc(24)), false],
   [
