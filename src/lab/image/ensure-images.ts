@@ -4,7 +4,7 @@ import { unique } from '../../base/collections/lists.ts';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { findPrebuiltDirectories } from '../../base/linux/paths/prebuilt.ts';
 import type { BuildImagesCommand } from './build/build-layers.ts';
-import { hasLegacyLayers, imageVanishedError, updateStore, type StoreOptions } from './store/update-store.ts';
+import { imageVanishedError, updateStore, type StoreOptions } from './store/update-store.ts';
 import { imageRecipeDigest } from './recipe-digest.ts';
 import { BASE_IMAGE, parseBuiltInName, RECIPES, type BuiltInImageName } from './recipes.ts';
 import type { DebianRelease } from '../../model/service/release.ts';
@@ -27,7 +27,6 @@ export async function ensureBuiltInImages(
   options: StoreOptions,
 ): Promise<readonly ImageManifest[]> {
   const requested = names.map(requireBuiltInName);
-  if (hasLegacyLayers(options)) await updateStore(options, () => undefined);
   for (const release of new Set(requested.map((image) => image.release))) {
     const images = unique(requested.filter((image) => image.release === release).map((image) => image.name));
     await buildMissing(images, release, options);

@@ -77,7 +77,6 @@ const FAILURE_MESSAGES = {
   packages: 'the packages could not be added',
   pull: 'the image could not be fetched',
   remove: 'the images could not be removed',
-  convert: 'the layers from an earlier version could not be converted',
   copy: "root's images could not be copied",
   trial: 'images cannot be built',
 } as const satisfies Record<StoreCommand['action'], string>;

@@ -7,7 +7,6 @@ import { CHAOS_ERROR_EXIT_CODE, type StoreCommand, type StoreCommandError } from
 import type { StoreWorkspace, StoreProgressCallback } from './store/store-workspace.ts';
 import { fetchThirdPartyImages } from './transfer/pull.ts';
 import { removeFromStore } from './store/remove.ts';
-import { convertLayers } from './layers/convert-layers.ts';
 import { copyLayers } from './layers/copy-layers.ts';
 import { getFailureOutput } from './build/explain-failure.ts';
 
@@ -30,8 +29,6 @@ async function main(workspace: StoreWorkspace, command: StoreCommand): Promise<v
       return fetchThirdPartyImages(workspace, command, process.env, report);
     case 'remove':
       return removeFromStore(workspace, command);
-    case 'convert':
-      return convertLayers(workspace, command, report);
     case 'copy':
       return copyLayers(workspace, command.directories);
     case 'trial':

@@ -12,8 +12,6 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureBuiltInImages } from '../../../src/lab/image/ensure-images.ts';
-import { lockLayersForUse } from '../../../src/lab/image/locks/layer-locks.ts';
 import { layerDigest } from '../../../src/lab/image/layers/layer-digest.ts';
 import { ATTRIBUTES_FILE, isWhiteout, walkDirectory } from '../../../src/lab/image/layers/layer-files.ts';
 import { imageRecipeDigest } from '../../../src/lab/image/recipe-digest.ts';
@@ -92,23 +90,6 @@ describe('image store', () => {
       assert(stats.isFile() || stats.isDirectory() || isWhiteout(stats), path);
     }
   };
-
-  it('converts unused legacy layers, even if nothing needs building', async () => {
-    const base = storeLegacyImage('base', 'built-in');
-    const used = storeLegacyImage('acme/used', 'in use');
-    const changed = storeLegacyImage('acme/changed', 'another text');
-    writeFileSync(store('layers', changed, 'tmp', 'leftover'), 'by another user');
-    using _lock = lockLayersForUse([store('layers', used)]);
-    const messages: string[] = [];
-    const options = { environment: environment(), progress: (line: string) => messages.push(line) };
-    assert.deepEqual((await ensureBuiltInImages(['base'], options))[0]?.layers, [base]);
-    assert.equal(existsSync(store('layers', used, ATTRIBUTES_FILE)), false);
-    assert.equal(lstatSync(store('layers', used, 'bin', 'tool')).mode & 0o7777, 0o4755);
-    assert.equal(existsSync(store('layers', changed)), false);
-    assert.match(messages.join('\n'), /because it was modified; affected images: (?:.* )?acme\/changed/);
-    execFileSync('rm', ['-r', store('layers', used)]);
-    assertStoreIsSafe(0);
-  });
 
   it("is readable by all users regardless of root's umask, and writable only by its owner", () => {
     const digest = writeLayer(join(work.path(), 'layer'), 'tool');

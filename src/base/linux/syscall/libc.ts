@@ -87,9 +87,6 @@ export const libc = {
     'int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)',
   ),
   /** Like rename(2), with flags and with paths relative to open directories. */
-  renameat2: declareChecked<[fromAt: number, from: string, toAt: number, to: string, flags: number]>(
-    'int renameat2(int d, const char *o, int e, const char *n, unsigned int f)',
-  ),
   prctl: declareChecked<[option: number, a: number, b: number, c: number, d: number]>(
     'int prctl(int o, unsigned long a, unsigned long b, unsigned long c, unsigned long d)',
   ),

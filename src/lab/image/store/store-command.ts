@@ -5,7 +5,6 @@ import type { TrialBuildCommand } from '../build/build-trial.ts';
 import type { ExportImagesCommand, ImportImagesCommand } from '../transfer/export-import.ts';
 import type { PullImagesCommand } from '../transfer/pull.ts';
 import type { RemoveImagesCommand } from './remove.ts';
-import type { ConvertLayersCommand } from '../layers/convert-layers.ts';
 import type { CopyLayersCommand } from '../layers/copy-layers.ts';
 
 /** The commands that store-main.ts executes. */
@@ -16,7 +15,6 @@ export type StoreCommand =
   | AddPackagesCommand
   | PullImagesCommand
   | RemoveImagesCommand
-  | ConvertLayersCommand
   | CopyLayersCommand
   | TrialBuildCommand;
 

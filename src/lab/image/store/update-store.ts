@@ -1,6 +1,6 @@
 import { existsSync, mkdtempDisposableSync, mkdtempSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
+import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { isWritable } from '../../../base/linux/fs/read-or-default.ts';
 import { makeCacheDirectory } from '../../../base/linux/paths/cache-directory.ts';
 import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
@@ -11,7 +11,6 @@ import { lockStore, tryLockStore } from './store-locks.ts';
 import { lockUnusedLayers, type LockedLayers } from '../locks/layer-locks.ts';
 import type { StoreCommand } from './store-command.ts';
 import type { StoreWorkspace } from './store-workspace.ts';
-import { findLegacyLayers } from '../layers/convert-layers.ts';
 import { runStoreCommand, type StoreOptions } from '../run-store-command.ts';
 import { storeSandboxArgv } from './store-sandbox.ts';
 import { formatImageName, selectLayersToCopy, userStorePath } from './store.ts';
@@ -23,7 +22,7 @@ const WORK_PREFIX = 'work-';
 const TRANSFER_PREFIX = 'transfer-';
 
 /**
- * Changes this user's store under the build lock, after converting layers from earlier versions.
+ * Changes this user's store under the build lock.
  * @param chooseCommand Called with the lock held. Returns undefined if there is nothing left to do.
  * @param isDone Polled while another process holds the lock, so that a caller that needs one image does not wait for
  * all builds.
@@ -40,7 +39,6 @@ export async function updateStore(
   using lock = await lockStore(store, 'build', options, isDone);
   if (lock === undefined) return;
   await removeStaleDirectories(store, WORK_PREFIX);
-  await convertLegacyLayers(store, options);
   const command = chooseCommand();
   if (command !== undefined) await runInStore(store, command, options);
 }
@@ -99,7 +97,7 @@ function createStore({ environment }: StoreOptions): string {
   return store;
 }
 
-/** Removes leftovers and unused layers, and converts legacy layers, unless another process is changing the store. */
+/** Removes leftovers and unused layers, unless another process is changing the store. */
 async function cleanStoreIfIdle(store: string, options: StoreOptions): Promise<void> {
   using buildLock = tryLockStore(store, 'build');
   using removalLock = buildLock && tryLockStore(store, 'removal');
@@ -107,7 +105,6 @@ async function cleanStoreIfIdle(store: string, options: StoreOptions): Promise<v
   await removeStaleDirectories(store, WORK_PREFIX, TRANSFER_PREFIX);
   using orphans = lockUnusedLayers([], planRemoval(store, []).orphanedLayers);
   await runRemoval(store, [], orphans, options);
-  await convertLegacyLayers(store, options);
 }
 
 async function runRemoval(
@@ -143,34 +140,6 @@ export function imageVanishedError(name: string): ChaosError {
   return new ChaosError('cannot-run-here', `the image ${name} was removed right after it was built`, {
     hint: 'run: chaos images list',
   });
-}
-
-/**
- * Checks whether this user's store has layers in the format of an earlier chaos version. The next `updateStore`
- * converts them.
- */
-export function hasLegacyLayers({ environment }: Pick<StoreOptions, 'environment'>): boolean {
-  const layers = join(userStorePath(environment), 'layers');
-  return isWritable(layers) && findLegacyLayers(layers).length > 0;
-}
-
-/**
- * Converts layers from earlier chaos versions to the current format, skipping those in use. A failure is not fatal,
- * because the old layers still work.
- */
-async function convertLegacyLayers(store: string, options: StoreOptions): Promise<void> {
-  const layers = join(store, 'layers');
-  const legacyLayers = findLegacyLayers(layers).map((digest) => join(layers, digest));
-  using locked = lockUnusedLayers([], legacyLayers);
-  if (locked.directories.length === 0) return;
-  try {
-    options.progress('converting layers from an earlier version so that all users can use them safely');
-    const digests = locked.directories.map((path) => basename(path));
-    await runInStore(store, { action: 'convert', layers: digests }, options);
-  } catch (error) {
-    if (error instanceof ChaosError && error.code === 'interrupted') throw error;
-    options.progress(errorMessage(error));
-  }
 }
 
 /** Runs a command in a temporary work directory, whose path is `parent`/`prefix` plus a random suffix. */

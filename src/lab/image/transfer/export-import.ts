@@ -9,7 +9,6 @@ import { storeLayer, storeManifest } from '../store/write-store.ts';
 import { layerDigest } from '../layers/layer-digest.ts';
 import { ATTRIBUTES_FILE } from '../layers/layer-files.ts';
 import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
-import { createPlainCopy } from '../layers/convert-layers.ts';
 import { ARCHIVE_INDEX_FILE } from '../store/store.ts';
 import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
 import { decompressTar } from './decompress.ts';
@@ -79,27 +78,17 @@ export async function writeExportArchive(
 ): Promise<void> {
   writeFileSync(join(workspace.work, ARCHIVE_INDEX_FILE), `${JSON.stringify(manifests, null, 2)}\n`);
   const layers = listLayers(manifests);
-  const legacyLayers = layers.filter((digest) => !isPlain(join(workspace.layers, digest)));
-  // An export does not change the store, so old-format layers are converted in temporary copies. That needs root
-  // privileges. Without them, the archive keeps the original owners.
-  const copied = workspace.canChown ? legacyLayers : [];
-  for (const digest of copied) await copyForArchive(workspace, digest);
+  // A layer of chaos 0.1.0 has its real owners on disk, so the archive must keep them. The import converts it.
+  const arePlain = layers.every((digest) => existsSync(join(workspace.layers, digest, ATTRIBUTES_FILE)));
   // Keep the suffix, which selects the compression.
   const temporaryFile = join(workspace.work, `whole-${basename(file)}`);
   await runTar([
     ...['--create', '--auto-compress', '--file', temporaryFile, '--sort=name', ...TAR_OPTIONS],
-    ...(copied.length === legacyLayers.length ? ROOT_OWNER_OPTIONS : []),
+    ...(arePlain ? ROOT_OWNER_OPTIONS : []),
     ...['-C', workspace.work, ARCHIVE_INDEX_FILE],
-    ...layers.flatMap((digest) => ['-C', copied.includes(digest) ? workspace.work : workspace.layers, digest]),
+    ...['-C', workspace.layers, ...layers],
   ]);
   renameSync(temporaryFile, file);
-}
-
-async function copyForArchive(workspace: StoreWorkspace, digest: string): Promise<void> {
-  if ((await createPlainCopy(workspace, digest)) !== undefined) return;
-  throw new ChaosError('cannot-run-here', `layer ${digest} was modified after it was built`, {
-    hint: 'run: chaos images build',
-  });
 }
 
 /**
@@ -137,10 +126,6 @@ function listLayers(manifests: readonly ImageManifest[]): readonly string[] {
 async function runTar(argv: readonly string[]): Promise<void> {
   const [program, ...rest] = dieWithParent(['tar', ...argv]);
   await execa(program, rest);
-}
-
-function isPlain(layer: string): boolean {
-  return existsSync(join(layer, ATTRIBUTES_FILE));
 }
 
 /** Rejects symbolic links. Otherwise an archive could make chaos read any host file and quote it in an error message. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdirSync, writeFileSync, type Stats } from 'node:fs';
+import { mkdirSync, writeFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { listXattrs } from '../../../../src/base/linux/fs/extended-attributes.ts';
@@ -13,7 +13,6 @@ import {
   type FileAttributes,
 } from '../../../../src/lab/image/layers/layer-files.ts';
 import { convertToPlainLayer } from '../../../../src/lab/image/layers/make-plain.ts';
-import { findLegacyLayers } from '../../../../src/lab/image/layers/convert-layers.ts';
 import { arbitraryFileTree, writeFileTree } from '../../../layer-tree.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 
@@ -62,17 +61,6 @@ describe('plain layers', () => {
     assert.equal(stats.mode & 0o444, 0o444, path);
     assert.deepEqual(listXattrs(path), [], path);
   };
-
-  it('detects layers that are not plain or are writable by other users', () => {
-    const layers = directory.path();
-    for (const name of ['old', 'open', 'plain']) {
-      mkdirSync(join(layers, name));
-      if (name !== 'old') convertToPlainLayer(join(layers, name), isRoot);
-    }
-    chmodSync(join(layers, 'open'), 0o777);
-    writeFileSync(join(layers, 'no directory'), '');
-    assert.deepEqual(findLegacyLayers(layers).toSorted(), ['no directory', 'old', 'open']);
-  });
 });
 
 describe(`${ATTRIBUTES_FILE}`, () => {
