@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readlinkSync, readSync } from 'node:fs';
+import { readlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { pack, type Header, type Pack } from 'tar-stream';
 import { sumBy } from '../../base/collections/lists.ts';
 import { ChaosError, toSafeJson } from '../../base/errors/chaos-error.ts';
 import { isWhiteout } from '../../lab/image/layers/layer-files.ts';
@@ -18,18 +17,11 @@ import {
   ARCHIVE_PATHS,
   type ArchiveManifest,
 } from './format.ts';
-import { openFile } from '../../base/linux/fs/with-file.ts';
+import { readEntryContent, writeTar, type TarEntry } from '../remote/write-tar.ts';
 
 /** A file from the disk, or a generated file. Names are relative to the top-level directory. */
 export type ArchiveSource = ArchiveMember | { readonly name: string; readonly text: string };
 
-interface TarEntry {
-  readonly header: Partial<Header> & Pick<Header, 'name'>;
-  /** Only regular files have content. */
-  readonly content?: () => Iterable<Buffer>;
-}
-
-const READ_BYTES = 2 ** 20;
 const GZIP_BLOCK_BYTES = 4 * 2 ** 20;
 /** The number of blocks that are compressed at the same time. It equals the default size of Node's thread pool. */
 const PARALLEL_BLOCKS = 4;
@@ -49,7 +41,7 @@ export function packArchive(
   if (limit !== undefined) {
     throw new ChaosError('usage', `the archive would be too large to replay: ${limit}`);
   }
-  return compress(writeTar([textEntry(MANIFEST_MEMBER, toSafeJson(manifest)), ...entries]));
+  return compress(writeTar(withChecksums([textEntry(MANIFEST_MEMBER, toSafeJson(manifest)), ...entries])));
 }
 
 function* toTarEntries(sources: Iterable<ArchiveSource>): Generator<TarEntry, void> {
@@ -76,7 +68,7 @@ function* toTarEntries(sources: Iterable<ArchiveSource>): Generator<TarEntry, vo
 
 function textEntry(name: string, text: string): TarEntry {
   const bytes = Buffer.from(text);
-  return { header: { name, type: 'file', mode: 0o644, size: bytes.length }, content: () => [bytes] };
+  return { header: { name, type: 'file', mode: 0o644, size: bytes.length }, content: [bytes] };
 }
 
 function diskEntry({ path, name, stats }: ArchiveMember, nameByInode: Map<string, string>): TarEntry {
@@ -97,58 +89,27 @@ function diskEntry({ path, name, stats }: ArchiveMember, nameByInode: Map<string
     if (linkname !== undefined) return { header: { ...header, type: 'link', linkname } };
     nameByInode.set(inode, name);
   }
-  return { header: { ...header, type, size }, content: () => readChunks(path, size) };
+  return { header: { ...header, type, size }, content: readEntryContent(path, size) };
 }
 
 function unsupportedFileError(path: string, reason: string): ChaosError {
   return new ChaosError('usage', `cannot put ${path} into an archive: it ${reason}`);
 }
 
-function* readChunks(path: string, size: number): Generator<Buffer, void> {
-  using file = openFile(path, 'r');
-  for (let remaining = size; remaining > 0;) {
-    const chunk = Buffer.allocUnsafe(Math.min(remaining, READ_BYTES));
-    const length = readSync(file.fd, chunk);
-    if (length === 0) throw new ChaosError('cannot-run-here', `${path} changed during the export`);
-    remaining -= length;
-    yield chunk.subarray(0, length);
-  }
-}
-
-async function* writeTar(entries: readonly TarEntry[]): AsyncGenerator<Buffer, void> {
-  const tar = pack();
-  addEntries(tar, entries).catch((error: unknown) => tar.destroy(error as Error));
-  yield* tar as AsyncIterable<Buffer>;
-}
-
 /** The checksums come last, because they are computed while writing. */
-async function addEntries(tar: Pack, entries: readonly TarEntry[]): Promise<void> {
+function* withChecksums(entries: readonly TarEntry[]): Generator<TarEntry, void> {
   let checksums = '';
-  for (const entry of entries) {
-    const sha256 = await addEntry(tar, entry);
-    if (sha256 === undefined) continue;
-    checksums += formatChecksumLine(sha256, entry.header.name.slice(ARCHIVE_ROOT.length + 1));
+  function* hashContent(name: string, content: Iterable<Buffer>): Generator<Buffer, void> {
+    const hash = createHash('sha256');
+    for (const chunk of content) {
+      hash.update(chunk);
+      yield chunk;
+    }
+    checksums += formatChecksumLine(hash.digest('hex'), name.slice(ARCHIVE_ROOT.length + 1));
   }
-  await addEntry(tar, textEntry(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.checksums}`, checksums));
-  tar.finalize();
-}
-
-/** Returns the SHA-256 of the content if the entry is a regular file. */
-async function addEntry(tar: Pack, { header, content }: TarEntry): Promise<string | undefined> {
-  const { promise: added, resolve } = Promise.withResolvers<unknown>();
-  const sink = tar.entry(header, resolve);
-  // The reader of the archive receives the error.
-  sink.on('error', () => undefined);
-  if (content === undefined) return added.then(() => undefined);
-  const hash = createHash('sha256');
-  for (const chunk of content()) {
-    hash.update(chunk);
-    if (!sink.write(chunk)) await Promise.race([new Promise<void>((drain) => sink.once('drain', drain)), added]);
-    if (sink.destroyed) return undefined;
-  }
-  sink.end(undefined);
-  await added;
-  return hash.digest('hex');
+  for (const { header, content } of entries)
+    yield { header, ...(content && { content: hashContent(header.name, content) }) };
+  yield textEntry(`${ARCHIVE_ROOT}/${ARCHIVE_PATHS.checksums}`, checksums);
 }
 
 /** Compresses blocks in parallel. Concatenated gzip members are one valid gzip file (RFC 1952, section 2.2). */

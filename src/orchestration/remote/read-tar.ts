@@ -20,63 +20,26 @@ export async function readTar(
   onMember: (header: Header) => MemberSink,
   signal?: AbortSignal,
 ): Promise<void> {
-  const tar = extract();
   let position = 0;
   let maxPosition = MAX_HEADER_BYTES;
-  let isDone = false;
-  /** Resolves or rejects the promise of the current `awaitStep` call. */
-  let settleCurrentStep: (error?: Error) => void = () => undefined;
-  let failure: Error | undefined;
-  const fail = (error: unknown): void => {
-    failure ??= error as Error;
-    isDone = true;
-    settleCurrentStep(failure);
-  };
-  const runOrFail = (action: () => void): void => {
-    try {
-      if (!isDone) action();
-    } catch (error) {
-      fail(error);
-    }
-  };
-  const awaitStep = (step: () => void): Promise<void> =>
-    new Promise((resolve, reject) => {
-      settleCurrentStep = (error) => (error instanceof Error ? reject(error) : resolve());
-      if (failure === undefined) step();
-      else reject(failure);
-    });
-
-  tar.on('error', fail);
-  tar.on('drain', () => settleCurrentStep());
-  tar.on('finish', () => settleCurrentStep());
-  tar.on('entry', (header, content, next) => {
-    content.on('error', fail);
-    runOrFail(() => {
-      const { size } = header;
-      if (!Number.isSafeInteger(size) || size < 0) throw new Error('a member has an invalid size');
-      const sink = onMember(header);
-      maxPosition = position + size + MAX_HEADER_BYTES;
-      content.on('data', (chunk) => runOrFail(() => sink.write(chunk as Buffer)));
-      content.on('end', () => {
-        runOrFail(() => {
-          sink.end();
-          next();
-        });
-      });
-    });
-  });
-  try {
+  async function* readChunks(): AsyncGenerator<Buffer, void> {
     for await (const chunk of decode(bytes, encoding)) {
       signal?.throwIfAborted();
       position += chunk.length;
       if (position > maxPosition) throw new Error('it contains data outside its members');
-      await awaitStep(() => {
-        if (tar.write(chunk)) settleCurrentStep();
-      });
+      yield chunk;
     }
-    await awaitStep(() => tar.end(undefined));
-  } finally {
-    isDone = true;
+  }
+  const tar = extract();
+  // The loop receives the errors.
+  pipeline(readChunks(), tar, () => undefined);
+  for await (const content of tar) {
+    const { header } = content;
+    if (!Number.isSafeInteger(header.size) || header.size < 0) throw new Error('a member has an invalid size');
+    const sink = onMember(header);
+    maxPosition = position + header.size + MAX_HEADER_BYTES;
+    for await (const chunk of content) sink.write(chunk as Buffer);
+    sink.end();
   }
 }
 

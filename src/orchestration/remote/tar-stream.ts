@@ -1,14 +1,13 @@
-import { createReadStream, lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
+import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
+import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import { pack, type Pack } from 'tar-stream';
 import { ChaosError, errorMessage } from '../../base/errors/chaos-error.ts';
 import { toFileError } from '../../base/linux/fs/file-error.ts';
 import { SafeExtractor } from '../../base/linux/fs/safe-extractor.ts';
 import type { Channel } from './channel.ts';
 import { readTar } from './read-tar.ts';
+import { readEntryContent, writeTar, type TarEntry } from './write-tar.ts';
 
 /** One entry of a tar archive: a file, a directory (without its contents) or a symbolic link. */
 export interface ArchiveMember {
@@ -41,40 +40,15 @@ export function* listArchiveMembers(
 
 /** Streams the members as a compressed tar archive. */
 export function packArchiveMembers(members: Iterable<ArchiveMember>): AsyncIterable<Buffer> {
-  const archive = pack();
-  const compressed = createGzip(GZIP_OPTIONS);
-  // The reader of the stream receives the error.
-  pipeline(archive, compressed).catch(() => undefined);
-  addAll(archive, members).catch((error: unknown) => compressed.destroy(error as Error));
-  return compressed;
+  // The reader of the last stream receives the error.
+  return pipeline(writeTar(Iterator.from(members).map(toTarEntry)), createGzip(GZIP_OPTIONS), () => undefined);
 }
 
-async function addAll(archive: Pack, members: Iterable<ArchiveMember>): Promise<void> {
-  for (const { path, name, stats } of members) {
-    const header = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
-    if (stats.isDirectory()) archive.entry({ ...header, type: 'directory' });
-    else if (stats.isSymbolicLink()) {
-      archive.entry({ ...header, type: 'symlink', linkname: readlinkSync(path) });
-    } else if (stats.size === 0) archive.entry(header, '');
-    else {
-      await new Promise<void>((resolve, reject) => {
-        const { size } = stats;
-        // If a log grows in the meantime, read only up to its earlier size.
-        const file = createReadStream(path, { end: size - 1 });
-        const entry = archive.entry({ ...header, size }, () => {
-          file.destroy();
-          resolve();
-        });
-        entry.on('error', reject);
-        file.on('error', reject).pipe(entry, { end: false });
-        file.on('end', () => {
-          if (file.bytesRead === size) entry.end(undefined);
-          else reject(new ChaosError('cannot-run-here', `${path} changed while it was being read`));
-        });
-      });
-    }
-  }
-  archive.finalize();
+function toTarEntry({ path, name, stats }: ArchiveMember): TarEntry {
+  const header = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
+  if (stats.isDirectory()) return { header: { ...header, type: 'directory' } };
+  if (stats.isSymbolicLink()) return { header: { ...header, type: 'symlink', linkname: readlinkSync(path) } };
+  return { header: { ...header, size: stats.size }, content: readEntryContent(path, stats.size) };
 }
 
 export async function sendArchive(
@@ -100,12 +74,8 @@ export interface UnpackOptions {
 }
 
 /** Unpacks an archive sent by `sendArchive`. */
-export function receiveArchive(
-  channel: Pick<Channel<never, ArchiveChunk>, 'next'>,
-  directory: string,
-  options?: UnpackOptions,
-): Promise<void> {
-  return unpackArchive(decodeChunks(channel), directory, options);
+export function receiveArchive(channel: Pick<Channel<never, ArchiveChunk>, 'next'>, directory: string): Promise<void> {
+  return unpackArchive(decodeChunks(channel), directory);
 }
 
 /** Unpacks an untrusted archive from `packArchiveMembers`. It does not restore modification times. */

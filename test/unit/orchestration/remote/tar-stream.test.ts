@@ -12,6 +12,7 @@ import {
   packArchiveMembers,
   receiveArchive,
   sendArchive,
+  unpackArchive,
 } from '../../../../src/orchestration/remote/tar-stream.ts';
 import { useTempDirectory } from '../../../scratch.ts';
 import { createChannelPair } from './channel-pair.ts';
@@ -22,8 +23,7 @@ describe('file transfer to and from a lab host', () => {
   beforeEach(() => ['from', 'to'].forEach((name) => mkdirSync(tempPath(name))));
 
   function receive(bytes, options = {}) {
-    const chunks = [bytes.toString('base64'), null];
-    return receiveArchive({ next: () => Promise.resolve(chunks.shift()) }, tempPath('to'), options);
+    return unpackArchive([bytes], tempPath('to'), options);
   }
 
   it('preserves files with any name and size', async () => {
