@@ -1,18 +1,22 @@
 import { errorCode } from './chaos-error.ts';
 
-type ErrorClass = new (...args: never[]) => Error;
+/** An error class, or one or more codes such as 'ENOENT'. */
+type ExpectedError = (new (...args: never[]) => Error) | string | readonly string[];
 
-/**
- * Returns the result of the synchronous `body`, or undefined if it throws the expected error. Other errors are thrown.
- * @param expected an error class, or a code such as 'ENOENT'
- */
-export function catchError<T>(expected: ErrorClass | string, body: () => T): T | undefined {
+/** Returns the result of the synchronous `body`, or undefined if it throws the expected error. Other errors are thrown. */
+export function catchError<T>(expected: ExpectedError, body: () => T): T | undefined {
   try {
     return body();
   } catch (error) {
-    if (typeof expected === 'string' ? errorCode(error) === expected : error instanceof expected) return undefined;
+    if (typeof expected === 'function' ? error instanceof expected : [expected].flat().includes(errorCode(error) ?? ''))
+      return undefined;
     throw error;
   }
+}
+
+/** Returns false if the synchronous `body` throws the expected error. Other errors are thrown. */
+export function succeeds(expected: ExpectedError, body: () => unknown): boolean {
+  return catchError(expected, () => ({ result: body() })) !== undefined;
 }
 
 /** Returns the result of the synchronous `body`, or undefined if it throws any error. */

@@ -1,5 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { addAbortListener } from 'node:events';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import { exists } from '../../base/linux/fs/read-or-default.ts';
 import { makeDirectory } from '../../base/linux/fs/make-directory.ts';
@@ -53,10 +54,7 @@ export const command = defineCommand({
       token: needsToken ? generateServeToken() : undefined,
     });
     io.out(`${server.url}\n`);
-    await new Promise((resolve) => {
-      signals.signal.addEventListener('abort', resolve);
-      if (signals.signal.aborted) resolve(undefined);
-    });
+    await new Promise((resolve) => addAbortListener(signals.signal, resolve));
     return EXIT.pass;
   },
 });

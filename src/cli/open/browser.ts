@@ -86,17 +86,15 @@ async function startBrowser(program: string, args: readonly string[], env: Envir
   return lastLine === '' ? failure : `${failure} (${lastLine})`;
 }
 
-function waitForFailure(child: ChildProcess, timeoutMs?: number): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs, undefined);
-    child.once('error', ({ code, message }: NodeJS.ErrnoException) => {
-      clearTimeout(timer);
-      resolve(code === 'ENOENT' ? 'was not found' : `could not be started: ${code ?? message}`);
-    });
-    child.once('exit', (code, signal) => {
-      clearTimeout(timer);
-      if (signal !== null) resolve(`was killed by ${signal}`);
-      else resolve(code === 0 ? undefined : `exited with code ${String(code)}`);
-    });
+async function waitForFailure(child: ChildProcess, timeoutMs?: number): Promise<string | undefined> {
+  const { promise, resolve } = Promise.withResolvers<string | undefined>();
+  using _timer = timeoutMs === undefined ? undefined : setTimeout(resolve, timeoutMs, undefined);
+  child.once('error', ({ code, message }: NodeJS.ErrnoException) => {
+    resolve(code === 'ENOENT' ? 'was not found' : `could not be started: ${code ?? message}`);
   });
+  child.once('exit', (code, signal) => {
+    if (signal !== null) resolve(`was killed by ${signal}`);
+    else resolve(code === 0 ? undefined : `exited with code ${String(code)}`);
+  });
+  return await promise;
 }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { addAbortListener } from 'node:events';
 import { appendTo } from '../../base/collections/maps.ts';
 import { ChaosError, errorMessage } from '../../base/errors/chaos-error.ts';
 import { DEFAULT_START_INTERVAL_S, HEALTH_CHECK_DEFAULTS } from '../../model/service/health-check.ts';
@@ -37,18 +38,10 @@ export class StartupStageTracker {
   async wait(wait: Pick<WaitFor, 'node' | 'until'>, signal: AbortSignal): Promise<void> {
     const key = stageKey(wait);
     if (this.#reached.has(key)) return;
-    let stopListening = (): void => undefined;
-    await new Promise<void>((resolve, reject) => {
-      const abort = (): void => {
-        reject(signal.reason as Error);
-      };
-      stopListening = () => {
-        signal.removeEventListener('abort', abort);
-      };
-      signal.addEventListener('abort', abort);
-      appendTo(this.#waitersByStage, key, resolve);
-    });
-    stopListening();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    using _listener = addAbortListener(signal, () => reject(signal.reason));
+    appendTo(this.#waitersByStage, key, resolve);
+    await promise;
   }
 }
 

@@ -1,4 +1,4 @@
-import { writeFileSync, closeSync, constants, existsSync } from 'node:fs';
+import { writeFileSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/errors/chaos-error.ts';
 import { openOwnedFile } from '../../base/linux/fs/ownership.ts';
@@ -6,6 +6,7 @@ import { removeActiveRun, type ActiveRun } from './active-runs.ts';
 import { endEngineSession } from './end-session.ts';
 import { replayJournal, type JournalReplayResult } from './replay-journal.ts';
 import type { HostEvent } from '../../model/events/host-events.ts';
+import { ownDescriptor } from '../../base/linux/fs/with-file.ts';
 
 export const UNDO_JOURNAL_FILE = 'undo.ndjson';
 
@@ -36,12 +37,8 @@ export async function cleanUpAbandonedRun(
 
 function appendLine(path: string, line: string): void {
   const { O_WRONLY, O_APPEND, O_CREAT } = constants;
-  const fd = openOwnedFile(path, O_WRONLY | O_APPEND | O_CREAT);
-  try {
-    writeFileSync(fd, `${line}\n`);
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownDescriptor(openOwnedFile(path, O_WRONLY | O_APPEND | O_CREAT));
+  writeFileSync(file.fd, `${line}\n`);
 }
 
 async function stopEngineAndReplay(runDirectory: string, engine: ActiveRun['engine']): Promise<JournalReplayResult> {

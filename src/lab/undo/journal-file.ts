@@ -1,6 +1,7 @@
 import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { tryLock } from '../../base/linux/fs/file-lock.ts';
 import { openOwnedFile } from '../../base/linux/fs/ownership.ts';
+import { ownDescriptor } from '../../base/linux/fs/with-file.ts';
 import type { JournalEntry, JournalFile } from './journal.ts';
 
 /**
@@ -36,12 +37,8 @@ export function openJournal(path: string): { readonly file: JournalFile; readonl
  * @throws if another user has written it
  */
 export function readJournal(path: string): string {
-  const fd = openOwnedFile(path, constants.O_RDONLY);
-  try {
-    return readFileSync(fd, 'utf8');
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownDescriptor(openOwnedFile(path, constants.O_RDONLY));
+  return readFileSync(file.fd, 'utf8');
 }
 
 function lockJournal(fd: number, path: string): void {

@@ -1,11 +1,12 @@
 import { joinFirst } from '../../base/collections/lists.ts';
-import { NetlinkError, withNetlink, type NetlinkSocket } from '../../base/linux/netlink/socket.ts';
+import { withNetlink, type NetlinkSocket } from '../../base/linux/netlink/socket.ts';
 import { NftError, Nftables } from '../../base/linux/nftables/nftables.ts';
 import { deletePassFilter } from '../../base/linux/rtnetlink/ingress-filter.ts';
 import { deleteQdisc } from '../../base/linux/rtnetlink/qdisc.ts';
 import { setLinkUp, setQueueLength, listLinks } from '../../base/linux/rtnetlink/link.ts';
 import { withFile } from '../../base/linux/fs/with-file.ts';
 import { inNetns } from '../../base/linux/syscall/namespaces.ts';
+import { catchError } from '../../base/errors/catch-error.ts';
 import { restoreNetwork } from './network-state/restore.ts';
 import type { UndoActionOf } from './undo-action.ts';
 import type { UndoNode } from './undo-context.ts';
@@ -77,12 +78,8 @@ export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode
     const links = listLinks(socket);
     const device = links.find(({ name }) => name === action.interface)?.index;
     if (device === undefined) return;
-    try {
-      socket.request([deleteQdisc({ ifindex: device, handle, parent })]);
-    } catch (error) {
-      // EINVAL means that the qdisc has another handle, so chaos did not create it.
-      if (!(error instanceof NetlinkError) || !['ENOENT', 'EINVAL'].includes(error.code)) throw error;
-    }
+    // EINVAL means that the qdisc has another handle, so chaos did not create it.
+    catchError(['ENOENT', 'EINVAL'], () => socket.request([deleteQdisc({ ifindex: device, handle, parent })]));
     if (action.queueLength !== undefined)
       socket.request([setQueueLength(device, action.queueLength, action.interface)]);
   });
@@ -92,12 +89,8 @@ export function removeQdisc(action: UndoActionOf<'remove-qdisc'>, node: UndoNode
 export function restoreTaps(action: UndoActionOf<'restore-taps'>, node: UndoNode): string {
   withNodeNetlink(node, (socket) => {
     for (const { index } of listLinks(socket).filter(({ name }) => action.taps.includes(name))) {
-      try {
-        socket.request([deletePassFilter(index)]);
-      } catch (error) {
-        // EINVAL means that the tap was created again, and has no such filter or no qdisc.
-        if (!(error instanceof NetlinkError) || !['ENOENT', 'EINVAL'].includes(error.code)) throw error;
-      }
+      // EINVAL means that the tap was created again, and has no such filter or no qdisc.
+      catchError(['ENOENT', 'EINVAL'], () => socket.request([deletePassFilter(index)]));
     }
   });
   removeTable({ ...action, do: 'remove-table' }, node);

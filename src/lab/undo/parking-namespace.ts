@@ -1,19 +1,9 @@
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readlinkSync,
-  rmSync,
-  statfsSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readlinkSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { attempt } from '../../base/errors/catch-error.ts';
 import { libc } from '../../base/linux/syscall/libc.ts';
 import { MNT_DETACH, MOUNT_FLAG } from '../../base/linux/syscall/mount.ts';
 import { createNamespaces, inNamespaces } from '../../base/linux/syscall/namespaces.ts';
-import { withFile } from '../../base/linux/fs/with-file.ts';
+import { openFile, ownDescriptor, withFile } from '../../base/linux/fs/with-file.ts';
 
 const DIRECTORY = '/run/netns';
 const NSFS_MAGIC = 0x6e736673;
@@ -40,26 +30,18 @@ export class ParkingNamespace {
 
   create(): void {
     if (this.exists) return;
-    const { net } = createNamespaces({ files: false, pid: false }, () => undefined);
-    try {
-      this.#onHost(() => {
-        mkdirSync(DIRECTORY, { recursive: true });
-        writeFileSync(this.#path, '');
-        libc.mount(`/proc/self/fd/${net}`, this.#path, null, MOUNT_FLAG.BIND, null);
-      });
-    } finally {
-      closeSync(net);
-    }
+    using netns = ownDescriptor(createNamespaces({ files: false, pid: false }, () => undefined).net);
+    this.#onHost(() => {
+      mkdirSync(DIRECTORY, { recursive: true });
+      writeFileSync(this.#path, '');
+      libc.mount(`/proc/self/fd/${netns.fd}`, this.#path, null, MOUNT_FLAG.BIND, null);
+    });
   }
 
   /** Calls the synchronous `body` with a descriptor of the namespace. */
   use<T>(body: (netnsFd: number) => T): T {
-    const fd = this.#onHost(() => openSync(this.#path, 'r'));
-    try {
-      return body(fd);
-    } finally {
-      closeSync(fd);
-    }
+    using netns = this.#onHost(() => openFile(this.#path, 'r'));
+    return body(netns.fd);
   }
 
   /** Deletes the namespace, with any interfaces in it. */

@@ -5,6 +5,7 @@ import { encodeSockaddr, toSocketAddress } from '../../base/linux/socket/socket-
 import { AF, MSG, SOCK } from '../../base/linux/socket/socket-options.ts';
 import { errnoName, lastErrno, libc, libcPidfd, libcUnchecked, SYS_PIDFD } from '../../base/linux/syscall/libc.ts';
 import { errorCode } from '../../base/errors/chaos-error.ts';
+import { ownDescriptor } from '../../base/linux/fs/with-file.ts';
 import type { UndoNode } from './undo-context.ts';
 
 const REPLY_TIMEOUT_MS = 5000;
@@ -57,13 +58,10 @@ export async function setVmCarrier(node: UndoNode, tap: string, hasCarrier: bool
   if (initPid === null || port === undefined) return false;
   const fd = shareConnection(initPid, port.monitorPort) ?? connect(node, port.monitorPort);
   if (fd === undefined) return false;
-  try {
-    const reply = await runCommand(fd, `set_link ${port.netdev} ${hasCarrier ? 'on' : 'off'}`);
-    if (reply !== '') throw new Error(`QEMU's monitor answered: ${reply}`);
-    return true;
-  } finally {
-    libc.close(fd);
-  }
+  using monitor = ownDescriptor(fd);
+  const reply = await runCommand(monitor.fd, `set_link ${port.netdev} ${hasCarrier ? 'on' : 'off'}`);
+  if (reply !== '') throw new Error(`QEMU's monitor answered: ${reply}`);
+  return true;
 }
 
 /**

@@ -20,15 +20,8 @@ export class UndoTimeoutError extends Error {
  * @throws UndoTimeoutError if `body` does not finish in time
  */
 export async function withUndoTimeout<T>(body: () => Promise<T>, timeoutMs: number = UNDO_STEP_TIMEOUT_MS): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => {
-      reject(new UndoTimeoutError(`the undo timed out after ${timeoutMs / 1000} s`));
-    }, timeoutMs);
-  });
-  try {
-    return await Promise.race([body(), timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const timeout = Promise.withResolvers<never>();
+  const message = `the undo timed out after ${timeoutMs / 1000} s`;
+  using _timer = setTimeout(() => timeout.reject(new UndoTimeoutError(message)), timeoutMs);
+  return await Promise.race([body(), timeout.promise]);
 }

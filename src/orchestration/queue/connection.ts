@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { Redis } from 'ioredis';
 import { ChaosError, errorCode, errorMessage } from '../../base/errors/chaos-error.ts';
 import { PASSWORD_VARIABLE, type QueueServer } from './queue-url.ts';
@@ -30,29 +31,26 @@ export async function connectToQueue(server: QueueServer, signal?: AbortSignal):
     // After a failover, the name leads to the new primary, but an open connection stays with the old one.
     reconnectOnError: ({ message }) => /\bREADONLY\b/u.test(message),
   });
-  let timer: NodeJS.Timeout | undefined;
-  let onAbort = (): void => undefined;
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  // This listener stays, because ioredis prints an error that has no listener, together with its command.
+  redis.on('error', reject);
+  using _listener = signal && addAbortListener(signal, reject);
+  using _timer = setTimeout(
+    () => reject(new Error(`no answer within ${CONNECT_TIMEOUT_MS / 1e3} s`)),
+    CONNECT_TIMEOUT_MS,
+  );
+  redis
+    .connect()
+    .then(() => checkPermissions(redis))
+    .then(resolve, reject);
   try {
-    await new Promise<void>((resolve, reject) => {
-      // This listener stays, because ioredis prints an error that has no listener, together with its command.
-      redis.on('error', reject);
-      onAbort = (): void => reject(signal?.reason as Error);
-      signal?.addEventListener('abort', onAbort);
-      timer = setTimeout(() => reject(new Error(`no answer within ${CONNECT_TIMEOUT_MS / 1e3} s`)), CONNECT_TIMEOUT_MS);
-      redis
-        .connect()
-        .then(() => checkPermissions(redis))
-        .then(() => resolve(), reject);
-    });
+    await promise;
     redis.options.enableReadyCheck = true;
     return redis;
   } catch (error) {
     redis.disconnect();
     signal?.throwIfAborted();
     throw toQueueError(server, error);
-  } finally {
-    clearTimeout(timer);
-    signal?.removeEventListener('abort', onAbort);
   }
 }
 

@@ -1,5 +1,5 @@
 import { createHash, type Hash } from 'node:crypto';
-import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { readFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { createEventReader, type LogReader } from '../../results/check/log/read-log.ts';
@@ -7,6 +7,7 @@ import { readOrDefault } from '../../base/linux/fs/read-or-default.ts';
 import type { RunEvent } from '../../model/events/events.ts';
 import type { RunFile } from '../../experiment/run-file/run-file.ts';
 import { evaluateLogs, type EvaluatedRun } from '../../results/report/render-reports.ts';
+import { openFile } from '../../base/linux/fs/with-file.ts';
 import { readRunFile } from '../runner/directory/run-directory.ts';
 import { readRunSecrets } from '../runner/directory/read-run-secrets.ts';
 
@@ -57,21 +58,17 @@ export class LiveRun {
   }
 
   #readNewEvents(): void {
-    const file = readOrDefault(undefined, () => openSync(join(this.#directory, 'events.ndjson'), 'r'));
+    using file = readOrDefault(undefined, () => openFile(join(this.#directory, 'events.ndjson'), 'r'));
     // The log does not exist until the lab is ready.
     if (file === undefined) return;
-    try {
-      const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-      for (;;) {
-        const length = readSync(file, chunk, 0, CHUNK_BYTES, this.#bytesRead);
-        if (length === 0) return;
-        this.#bytesRead += length;
-        const bytes = chunk.subarray(0, length);
-        this.#hash.update(bytes);
-        this.#eventReader.add(this.#decoder.write(bytes));
-      }
-    } finally {
-      closeSync(file);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    for (;;) {
+      const length = readSync(file.fd, chunk, 0, CHUNK_BYTES, this.#bytesRead);
+      if (length === 0) return;
+      this.#bytesRead += length;
+      const bytes = chunk.subarray(0, length);
+      this.#hash.update(bytes);
+      this.#eventReader.add(this.#decoder.write(bytes));
     }
   }
 

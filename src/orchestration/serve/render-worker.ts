@@ -2,15 +2,10 @@ import { Worker } from 'node:worker_threads';
 import { ChaosError } from '../../base/errors/chaos-error.ts';
 import type { RenderResponse, ServedPage, RenderRequest } from './served-page.ts';
 
-interface PendingRender {
-  readonly resolve: (document: ServedPage | null) => void;
-  readonly reject: (error: Error) => void;
-}
-
 /** The client of the worker thread that reads runs. If the thread dies, the next request restarts it. */
 export class RenderWorker implements AsyncDisposable {
   readonly #root: string;
-  readonly #pending = new Map<number, PendingRender>();
+  readonly #pending = new Map<number, PromiseWithResolvers<ServedPage | null>>();
   #worker: Worker | undefined;
   #lastId = 0;
 
@@ -23,7 +18,7 @@ export class RenderWorker implements AsyncDisposable {
     const id = ++this.#lastId;
     this.#worker ??= this.#start();
     this.#worker.postMessage({ id, ...request } satisfies RenderRequest);
-    return new Promise((resolve, reject) => this.#pending.set(id, { resolve, reject }));
+    return this.#pending.getOrInsert(id, Promise.withResolvers()).promise;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

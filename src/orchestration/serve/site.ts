@@ -81,15 +81,11 @@ export class RunSite {
   ): Promise<boolean> {
     const type = getServedContentType(file) ?? (file.endsWith('.html') ? HTML_TYPE : undefined);
     if (type === undefined || this.#isInsideRunDirectory(directory)) return false;
-    const fileHandle = await openFileWithin(this.#root, [...directory, file]);
+    await using fileHandle = await openFileWithin(this.#root, [...directory, file]);
     if (fileHandle === undefined) return false;
-    try {
-      // The user names the page of `--html`, so only its content shows that chaos has written it.
-      if (getServedContentType(file) === undefined && !(await isStaticPage(fileHandle))) return false;
-      await sendRunFile(request, response, { file: fileHandle, type });
-    } finally {
-      await fileHandle.close();
-    }
+    // The user names the page of `--html`, so only its content shows that chaos has written it.
+    if (getServedContentType(file) === undefined && !(await isStaticPage(fileHandle))) return false;
+    await sendRunFile(request, response, { file: fileHandle, type });
     return true;
   }
 

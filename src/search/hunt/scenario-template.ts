@@ -1,7 +1,6 @@
 import { CORE_SCHEMA, dump } from 'js-yaml';
 import { mapValues } from '../../base/collections/map-values.ts';
-import { catchError } from '../../base/errors/catch-error.ts';
-import { ChaosError } from '../../base/errors/chaos-error.ts';
+import { catchError, succeeds } from '../../base/errors/catch-error.ts';
 import type { Topology } from '../../model/topology/topology.ts';
 import { makePlan } from '../../experiment/plan/make-plan.ts';
 import { listMeasureKeys } from '../../experiment/plan/checks/measure-checks.ts';
@@ -233,12 +232,6 @@ export class ScenarioTemplate {
   #isValidWith(parts: Partial<ScenarioData>): boolean {
     const empty = { timeline: [], expect: [], 'may-exit': [], measure: {}, answer: undefined, hunt: undefined };
     const scenario = { ...this.#scenario, data: { ...this.#scenario.data, ...empty, compare: undefined, ...parts } };
-    try {
-      makePlan(scenario, this.#inputs.topology, { seed: 1, set: this.#inputs.params });
-      return true;
-    } catch (error) {
-      if (error instanceof ChaosError && error.code === 'invalid') return false;
-      throw error;
-    }
+    return succeeds('invalid', () => makePlan(scenario, this.#inputs.topology, { seed: 1, set: this.#inputs.params }));
   }
 }

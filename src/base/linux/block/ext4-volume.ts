@@ -1,7 +1,7 @@
 import { closeSync, constants, mkdirSync, openSync, readFileSync, readSync, statfsSync, writeFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
+import { succeeds } from '../../errors/catch-error.ts';
 import { withFile } from '../fs/with-file.ts';
-import { errorCode } from '../../errors/chaos-error.ts';
 import { libc } from '../syscall/libc.ts';
 import { MNT_DETACH } from '../syscall/mount.ts';
 import { EXT4_BLOCK_BYTES, EXT4_SUPERBLOCK_OFFSET, formatExt4 } from './format-ext4.ts';
@@ -110,13 +110,7 @@ export class Ext4Volume {
 
   /** An exclusive open fails for as long as any mount or open file refers to the file system (open(2)). */
   #isDeviceInUse(): boolean {
-    try {
-      closeSync(openSync(`/dev/${this.#device}`, constants.O_RDONLY | constants.O_EXCL));
-      return false;
-    } catch (error) {
-      if (errorCode(error) === 'EBUSY') return true;
-      throw error;
-    }
+    return !succeeds('EBUSY', () => closeSync(openSync(`/dev/${this.#device}`, constants.O_RDONLY | constants.O_EXCL)));
   }
 
   #setReserve(blocks: number): void {

@@ -1,6 +1,7 @@
 import { chmodSync, lstatSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorCode } from '../../errors/chaos-error.ts';
+import { catchError } from '../../errors/catch-error.ts';
 
 /** Recursively deletes a directory that this user owns, even if it contains read-only directories. */
 export function removeTree(path: string): void {
@@ -15,12 +16,7 @@ export function removeTree(path: string): void {
 
 /** Does nothing if the directory has an entry, or is already gone. */
 export function removeIfEmpty(path: string): void {
-  try {
-    rmdirSync(path);
-  } catch (error) {
-    const code = errorCode(error);
-    if (code !== 'ENOTEMPTY' && code !== 'ENOENT') throw error;
-  }
+  catchError(['ENOTEMPTY', 'ENOENT'], () => rmdirSync(path));
 }
 
 function makeDirectoriesWritable(path: string): void {

@@ -1,9 +1,16 @@
 import { closeSync, openSync, type Mode, type OpenMode } from 'node:fs';
 
-/** Opens a file until the result is disposed. */
-export function openFile(path: string, flags: OpenMode, mode?: Mode): Disposable & { readonly fd: number } {
-  const fd = openSync(path, flags, mode);
+/** A file descriptor that is closed when it is disposed. */
+interface OwnedDescriptor extends Disposable {
+  readonly fd: number;
+}
+
+export function ownDescriptor(fd: number): OwnedDescriptor {
   return { fd, [Symbol.dispose]: () => closeSync(fd) };
+}
+
+export function openFile(path: string, flags: OpenMode, mode?: Mode): OwnedDescriptor {
+  return ownDescriptor(openSync(path, flags, mode));
 }
 
 /** Opens a file for the duration of the synchronous `body`. */

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import { ChaosError } from '../../errors/chaos-error.ts';
+import { openFile } from '../fs/with-file.ts';
 
 /**
  * The name of the packet capture file in a run directory. A run stores its frames if this file exists and is empty when
@@ -102,31 +103,27 @@ export class FrameFileWriter {
  * @throws ChaosError 'invalid'
  */
 export function* readFrameFile(path: string): Generator<FrameFileRecord> {
-  const file = openSync(path, 'r');
-  try {
-    const chunk = Buffer.alloc(CHUNK_BYTES);
-    let length = 0;
-    for (;;) {
-      const bytesRead = readSync(file, chunk, length, chunk.length - length, null);
-      length += bytesRead;
-      let offset = 0;
-      while (offset + HEADER_BYTES <= length) {
-        if (!isValidHeader(chunk, offset)) {
-          throw new ChaosError('invalid', `${path} is corrupt: it contains an invalid packet record`, {
-            hint: 'if the run used the warp clock, delete this file and chaos repeats the run to capture its packets',
-          });
-        }
-        const nextOffset = offset + HEADER_BYTES + chunk.readUInt32LE(offset + 8);
-        if (nextOffset > length) break;
-        yield decodeRecord(chunk, offset, nextOffset);
-        offset = nextOffset;
+  using file = openFile(path, 'r');
+  const chunk = Buffer.alloc(CHUNK_BYTES);
+  let length = 0;
+  for (;;) {
+    const bytesRead = readSync(file.fd, chunk, length, chunk.length - length, null);
+    length += bytesRead;
+    let offset = 0;
+    while (offset + HEADER_BYTES <= length) {
+      if (!isValidHeader(chunk, offset)) {
+        throw new ChaosError('invalid', `${path} is corrupt: it contains an invalid packet record`, {
+          hint: 'if the run used the warp clock, delete this file and chaos repeats the run to capture its packets',
+        });
       }
-      if (bytesRead === 0) return;
-      chunk.copyWithin(0, offset, length);
-      length -= offset;
+      const nextOffset = offset + HEADER_BYTES + chunk.readUInt32LE(offset + 8);
+      if (nextOffset > length) break;
+      yield decodeRecord(chunk, offset, nextOffset);
+      offset = nextOffset;
     }
-  } finally {
-    closeSync(file);
+    if (bytesRead === 0) return;
+    chunk.copyWithin(0, offset, length);
+    length -= offset;
   }
 }
 

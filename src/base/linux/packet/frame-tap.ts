@@ -1,3 +1,4 @@
+import { succeeds } from '../../errors/catch-error.ts';
 import { assembleBpf, attachFilter, BPF, BPF_ANCILLARY, jumpIf, type BpfStep } from './classic-bpf.ts';
 import type { TimestampConverter } from '../syscall/clock.ts';
 import { DatagramReceiver } from '../socket/datagram-receiver.ts';
@@ -52,7 +53,7 @@ export class FrameTap {
   constructor(clock: TimestampConverter) {
     this.#clock = clock;
     this.#fd = openCaptureSocket([{ code: BPF.RETURN, k: 0 }], BUFFER_BYTES);
-    this.#hasMarks = tryEnableMarks(this.#fd);
+    this.#hasMarks = succeeds(SystemCallError, () => setSocketOption(this.#fd, SO.RCVMARK, 1));
   }
 
   /** The maximum number of tapped interfaces, incoming and outgoing combined. A BPF jump can skip at most 255 instructions. */
@@ -94,16 +95,6 @@ export class FrameTap {
 
   close(): void {
     libc.close(this.#fd);
-  }
-}
-
-function tryEnableMarks(fd: number): boolean {
-  try {
-    setSocketOption(fd, SO.RCVMARK, 1);
-    return true;
-  } catch (error) {
-    if (!(error instanceof SystemCallError)) throw error;
-    return false;
   }
 }
 

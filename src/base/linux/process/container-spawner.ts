@@ -40,43 +40,39 @@ export class ContainerSpawner {
     argv: readonly string[],
     options: NodeSpawnOptions = {},
   ): ChildProcess {
-    const opened: number[] = [];
-    const keep = (fd: number): number => opened[opened.push(fd) - 1]!;
-    try {
-      const pid = this.#getLivePid();
-      const { cwd = '/', ...otherOptions } = options;
-      const command = findCommand(pid, argv, cwd, { ...environment, ...options.env }['PATH'] ?? SYSTEM_PATH);
-      // This makes Node report ENOENT, as for any other missing program.
-      if (command === undefined) return spawnInCurrentNamespaces({}, ['/proc/self/missing'], otherOptions);
-      const openNamespace = (kind: string): number => keep(openSync(`/proc/${pid}/ns/${kind}`, 'r'));
-      const cgroups = this.#chooseCgroups(pid, options).map((path) => keep(openSync(`${path}/cgroup.procs`, 'w')));
-      const namespaces = LAUNCHER_NAMESPACES.filter(
-        (kind) => readProcLink(pid, `ns/${kind}`) !== readProcLink(process.pid, `ns/${kind}`),
-      ).map(openNamespace);
-      const launcher = keep(libc.memfd_create('chaos', MFD_CLOEXEC));
-      const passed = [launcher, ...cgroups, ...namespaces];
-      const toChildFd = (fd: number): number => LAUNCHER_FD + passed.indexOf(fd);
-      const owner = options.user === undefined ? undefined : resolveProcessOwner(pid, options.user);
-      const calls: readonly LauncherCall[] = [
-        ...cgroups.map((fd): LauncherCall => ({ name: 'write', args: [toChildFd(fd), '0', 1] })),
-        ...namespaces.map((fd): LauncherCall => ({ name: 'setns', args: [toChildFd(fd), 0] })),
-        ...passed.map((fd): LauncherCall => ({ name: 'close', args: [toChildFd(fd)] })),
-        // This process may have inherited descriptors. Linux has close_range since 5.9.
-        { name: 'close_range', args: [LAUNCHER_FD, 0xffffffff], onFailure: 'next' },
-        ...listRestrictionCalls(pid, owner?.uid ?? 0, owner?.gid ?? 0, options.canSetClock ?? true),
-        { name: 'chdir', args: [cwd] },
-      ];
-      writeFileSync(launcher, buildLauncher(calls, [command.path]));
-      const fds = { net: openNamespace('net'), pid: openNamespace('pid') };
-      // If init is still alive, its PID was not reused while its files were opened.
-      this.#getLivePid();
-      const launcherArgv = [`/proc/self/fd/${LAUNCHER_FD}`, ...command.argv];
-      return inNamespaces(fds, () =>
-        spawnInCurrentNamespaces(environment, launcherArgv, { ...otherOptions, extraFds: passed }),
-      );
-    } finally {
-      for (const fd of opened) closeSync(fd);
-    }
+    using opened = new DisposableStack();
+    const keep = (fd: number): number => opened.adopt(fd, closeSync);
+    const pid = this.#getLivePid();
+    const { cwd = '/', ...otherOptions } = options;
+    const command = findCommand(pid, argv, cwd, { ...environment, ...options.env }['PATH'] ?? SYSTEM_PATH);
+    // This makes Node report ENOENT, as for any other missing program.
+    if (command === undefined) return spawnInCurrentNamespaces({}, ['/proc/self/missing'], otherOptions);
+    const openNamespace = (kind: string): number => keep(openSync(`/proc/${pid}/ns/${kind}`, 'r'));
+    const cgroups = this.#chooseCgroups(pid, options).map((path) => keep(openSync(`${path}/cgroup.procs`, 'w')));
+    const namespaces = LAUNCHER_NAMESPACES.filter(
+      (kind) => readProcLink(pid, `ns/${kind}`) !== readProcLink(process.pid, `ns/${kind}`),
+    ).map(openNamespace);
+    const launcher = keep(libc.memfd_create('chaos', MFD_CLOEXEC));
+    const passed = [launcher, ...cgroups, ...namespaces];
+    const toChildFd = (fd: number): number => LAUNCHER_FD + passed.indexOf(fd);
+    const owner = options.user === undefined ? undefined : resolveProcessOwner(pid, options.user);
+    const calls: readonly LauncherCall[] = [
+      ...cgroups.map((fd): LauncherCall => ({ name: 'write', args: [toChildFd(fd), '0', 1] })),
+      ...namespaces.map((fd): LauncherCall => ({ name: 'setns', args: [toChildFd(fd), 0] })),
+      ...passed.map((fd): LauncherCall => ({ name: 'close', args: [toChildFd(fd)] })),
+      // This process may have inherited descriptors. Linux has close_range since 5.9.
+      { name: 'close_range', args: [LAUNCHER_FD, 0xffffffff], onFailure: 'next' },
+      ...listRestrictionCalls(pid, owner?.uid ?? 0, owner?.gid ?? 0, options.canSetClock ?? true),
+      { name: 'chdir', args: [cwd] },
+    ];
+    writeFileSync(launcher, buildLauncher(calls, [command.path]));
+    const fds = { net: openNamespace('net'), pid: openNamespace('pid') };
+    // If init is still alive, its PID was not reused while its files were opened.
+    this.#getLivePid();
+    const launcherArgv = [`/proc/self/fd/${LAUNCHER_FD}`, ...command.argv];
+    return inNamespaces(fds, () =>
+      spawnInCurrentNamespaces(environment, launcherArgv, { ...otherOptions, extraFds: passed }),
+    );
   }
 
   #getLivePid(): number {

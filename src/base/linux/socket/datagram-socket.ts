@@ -1,8 +1,9 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { canonicalAddress, formatAddress, type IpFamily } from '../../net/ip-address.ts';
+import { succeeds } from '../../errors/catch-error.ts';
 
-import { libc, SystemCallError } from '../syscall/libc.ts';
+import { libc } from '../syscall/libc.ts';
 import { replaceDescriptor } from '../syscall/namespaces.ts';
 import { bindToVrf, openClientSocket } from './node-socket.ts';
 import {
@@ -150,13 +151,13 @@ export type ConnectResult = 'connected' | 'no-route' | 'not-ready';
 export function connectDatagramSocket(fd: number, endpoints: SocketEndpoints): ConnectResult {
   if (!bindDatagramSocket(fd, endpoints)) return 'not-ready';
   const to = encodeSockaddr(endpoints.target, endpoints.port);
-  return findsRoute(() => libc.connect(fd, to, to.length)) ? 'connected' : 'no-route';
+  return succeeds(NO_ROUTE_CODES, () => libc.connect(fd, to, to.length)) ? 'connected' : 'no-route';
 }
 
 /** Binds a datagram socket to its VRF, source address and source port. Returns false if one is still missing. */
 export function bindDatagramSocket(fd: number, endpoints: SocketEndpoints): boolean {
   const { target, source, sourcePort = 0 } = endpoints;
-  return findsRoute(() => {
+  return succeeds(NO_ROUTE_CODES, () => {
     bindToVrf(fd, endpoints);
     const from = encodeSockaddr(source ?? anyAddress(target.family), sourcePort);
     // A packet that is sent first, as after a restart of the node, binds the socket to a random port. Only such a port
@@ -164,7 +165,8 @@ export function bindDatagramSocket(fd: number, endpoints: SocketEndpoints): bool
     for (let previousPort = -1; ; disconnectDatagramSocket(fd)) {
       const { address, port } = readLocalEndpoint(fd);
       const hasSource = source === undefined || address === canonicalAddress(source.address);
-      if ((hasSource && [0, port].includes(sourcePort)) || port === previousPort || tryBind(fd, from)) return;
+      if ((hasSource && [0, port].includes(sourcePort)) || port === previousPort) return;
+      if (succeeds(ALREADY_BOUND, () => libc.bind(fd, from, from.length))) return;
       previousPort = readLocalEndpoint(fd).port;
     }
   });
@@ -185,27 +187,6 @@ export function readLocalEndpoint(fd: number): { readonly address: string; reado
   libc.getsockname(fd, bytes, Buffer.of(bytes.length, 0, 0, 0));
   const address = bytes.readUInt16LE(0) === AF.INET ? bytes.subarray(4, 8) : bytes.subarray(8, 24);
   return { address: formatAddress(address), port: bytes.readUInt16BE(2) };
-}
-
-function findsRoute(call: () => void): boolean {
-  try {
-    call();
-    return true;
-  } catch (error) {
-    if (error instanceof SystemCallError && NO_ROUTE_CODES.includes(error.code)) return false;
-    throw error;
-  }
-}
-
-/** Returns false if the socket is already bound. */
-function tryBind(fd: number, address: Buffer): boolean {
-  try {
-    libc.bind(fd, address, address.length);
-    return true;
-  } catch (error) {
-    if (error instanceof SystemCallError && error.code === ALREADY_BOUND) return false;
-    throw error;
-  }
 }
 
 function prepareToReceive(fd: number): void {

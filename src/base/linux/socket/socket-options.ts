@@ -1,4 +1,6 @@
-import { SystemCallError, libc } from '../syscall/libc.ts';
+import { succeeds } from '../../errors/catch-error.ts';
+import { libc } from '../syscall/libc.ts';
+import { ownDescriptor } from '../fs/with-file.ts';
 
 /** Socket constants, which are the same on every supported machine. See socket(2), socket(7) and recv(2). */
 
@@ -60,16 +62,10 @@ export function readReceiveBuffer(fd: number): { sizeBytes: number; usedBytes: n
 
 /** Returns whether the kernel has SO_RCVMARK. Reading the option needs no privilege. */
 export function canReceiveMarks(): boolean {
-  const fd = libc.socket(AF.UNIX, SOCK.DGRAM | SOCK.CLOEXEC, 0);
-  try {
-    libc.getsockopt(fd, SOL.SOCKET, SO.RCVMARK, Buffer.alloc(4), Buffer.of(4, 0, 0, 0));
-    return true;
-  } catch (error) {
-    if (error instanceof SystemCallError && error.code === 'ENOPROTOOPT') return false;
-    throw error;
-  } finally {
-    libc.close(fd);
-  }
+  using socket = ownDescriptor(libc.socket(AF.UNIX, SOCK.DGRAM | SOCK.CLOEXEC, 0));
+  return succeeds('ENOPROTOOPT', () =>
+    libc.getsockopt(socket.fd, SOL.SOCKET, SO.RCVMARK, Buffer.alloc(4), Buffer.of(4, 0, 0, 0)),
+  );
 }
 
 /** Like `setReceiveBuffer`, with net.core.wmem_max as the limit. */
@@ -78,10 +74,5 @@ export function setSendBuffer(fd: number, bytes: number): void {
 }
 
 function setBuffer(fd: number, bytes: number, forceOption: number, cappedOption: number): void {
-  try {
-    setSocketOption(fd, forceOption, bytes);
-  } catch (error) {
-    if (!(error instanceof SystemCallError) || error.code !== 'EPERM') throw error;
-    setSocketOption(fd, cappedOption, bytes);
-  }
+  if (!succeeds('EPERM', () => setSocketOption(fd, forceOption, bytes))) setSocketOption(fd, cappedOption, bytes);
 }

@@ -1,5 +1,5 @@
 import { Socket, type SocketConstructorOpts, type OnReadOpts } from 'node:net';
-import { catchError } from '../../errors/catch-error.ts';
+import { catchError, succeeds } from '../../errors/catch-error.ts';
 import { DatagramReceiver } from './datagram-receiver.ts';
 import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from '../syscall/libc.ts';
 import { AF, MSG, SO, SOCK, SOL } from './socket-options.ts';
@@ -17,14 +17,9 @@ const receiver = new DatagramReceiver(RECEIVER_SIZES);
 export function connectUnix(path: string): number | null {
   const address = toUnixAddress(path);
   const fd = libc.socket(AF.UNIX, STREAM_SOCKET_TYPE, 0);
-  try {
-    libc.connect(fd, address, address.length);
-    return fd;
-  } catch (error) {
-    libc.close(fd);
-    if (error instanceof SystemCallError) return null;
-    throw error;
-  }
+  if (succeeds(SystemCallError, () => libc.connect(fd, address, address.length))) return fd;
+  libc.close(fd);
+  return null;
 }
 
 /** Creates a non-blocking datagram socket at a path. */

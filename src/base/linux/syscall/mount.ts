@@ -1,4 +1,5 @@
-import { closeSync, constants, mkdirSync, openSync } from 'node:fs';
+import { constants, mkdirSync, openSync } from 'node:fs';
+import { ownDescriptor } from '../fs/with-file.ts';
 import { libc, O } from './libc.ts';
 
 /** Flags of mount(2). */
@@ -35,13 +36,9 @@ const FSCONFIG = { SET_STRING: 1, RECONFIGURE: 7 } as const;
  * @param mountPoint the mount point, or /proc/self/fd/N for the root directory of the tmpfs
  */
 export function resizeTmpfs(mountPoint: string, bytes: number): void {
-  const fd = libc.fspick(SYSCALL.fspick, AT_FDCWD, mountPoint, FSPICK_CLOEXEC);
-  try {
-    libc.fsconfig(SYSCALL.fsconfig, fd, FSCONFIG.SET_STRING, 'size', String(bytes), 0);
-    libc.fsconfig(SYSCALL.fsconfig, fd, FSCONFIG.RECONFIGURE, null, null, 0);
-  } finally {
-    closeSync(fd);
-  }
+  using context = ownDescriptor(libc.fspick(SYSCALL.fspick, AT_FDCWD, mountPoint, FSPICK_CLOEXEC));
+  libc.fsconfig(SYSCALL.fsconfig, context.fd, FSCONFIG.SET_STRING, 'size', String(bytes), 0);
+  libc.fsconfig(SYSCALL.fsconfig, context.fd, FSCONFIG.RECONFIGURE, null, null, 0);
 }
 
 /** Mounts an empty tmpfs(5) in which every user can create files. Returns a descriptor for its root. */
@@ -64,10 +61,7 @@ export function cloneMounts(path: string): number {
 
 /** Mounts the symbolic link `link` itself over the file `target`. mount(2) would follow the link. */
 export function bindSymbolicLink(link: string, target: string): void {
-  const fd = libc.open_tree(SYSCALL.openTree, AT_FDCWD, link, OPEN_TREE_CLONE | AT_SYMLINK_NOFOLLOW | O.CLOEXEC);
-  try {
-    libc.move_mount(SYSCALL.moveMount, fd, '', AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
-  } finally {
-    closeSync(fd);
-  }
+  const flags = OPEN_TREE_CLONE | AT_SYMLINK_NOFOLLOW | O.CLOEXEC;
+  using tree = ownDescriptor(libc.open_tree(SYSCALL.openTree, AT_FDCWD, link, flags));
+  libc.move_mount(SYSCALL.moveMount, tree.fd, '', AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
 }

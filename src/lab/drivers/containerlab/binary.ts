@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { once } from 'node:events';
 import { toShortHex } from '../../../base/linux/hash/short-checksum.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { userCacheDirectory } from '../../../base/linux/paths/cache-directory.ts';
@@ -69,7 +70,7 @@ function binaryPath(environment: Environment): string {
   return join(userCacheDirectory(environment), 'containerlab', toShortHex(digest), 'containerlab');
 }
 
-function runGoBuild(
+async function runGoBuild(
   workDirectory: string,
   environment: Environment,
   onProgress: (line: string) => void,
@@ -85,14 +86,8 @@ function runGoBuild(
     stderr += text;
     for (const line of text.split('\n')) if (line !== '') onProgress(line);
   });
-  return new Promise((resolve, reject) => {
-    child.once('error', reject);
-    child.once('exit', (code) => {
-      if (code === 0) resolve();
-      else {
-        const hint = stderr.trim().split('\n').slice(-3).join('\n');
-        reject(new ChaosError('cannot-run-here', 'containerlab could not be built', { hint }));
-      }
-    });
-  });
+  await once(child, 'exit');
+  if (child.exitCode === 0) return;
+  const hint = stderr.trim().split('\n').slice(-3).join('\n');
+  throw new ChaosError('cannot-run-here', 'containerlab could not be built', { hint });
 }

@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { promisify } from 'node:util';
 import type Docker from 'dockerode';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
@@ -16,12 +17,7 @@ interface LoadMessage {
  */
 export async function loadImages(docker: Docker, archive: string): Promise<void> {
   const response = await docker.loadImage(createReadStream(archive));
-  const messages = await new Promise<readonly LoadMessage[]>((resolve, reject) => {
-    docker.modem.followProgress(response, (error, output: readonly LoadMessage[]) => {
-      if (error === null) resolve(output);
-      else reject(error);
-    });
-  });
+  const messages: readonly LoadMessage[] = await promisify(docker.modem.followProgress.bind(docker.modem))(response);
   // Docker reports a failure at the end of the response, not in the HTTP status.
   const failure = messages.find(({ error }) => error !== undefined)?.error;
   if (failure !== undefined) throw new ChaosError('cannot-run-here', `Docker could not load ${archive}: ${failure}`);

@@ -27,6 +27,7 @@ import {
 import { diagnoseStartFailure } from '../diagnose-start-failure.ts';
 import { createFaketimeSharedMemory } from '../faketime-memory.ts';
 import type { TopologyNode } from '../../../model/topology/topology.ts';
+import { openFile, ownDescriptor } from '../../../base/linux/fs/with-file.ts';
 import { logTerminal, openOutputPipe } from './daemon-output.ts';
 import type { NetnsNode } from './netns-node.ts';
 
@@ -191,22 +192,17 @@ export class ContainerCommand {
     timeoutMs: number,
     readOutput: (fd: number) => string,
   ): Promise<CommandResult> {
-    const [inputFd, outputFd] = [openSync('/dev/null', 'r'), libc.memfd_create('output', MFD_CLOEXEC)];
-    let timer: NodeJS.Timeout | undefined;
-    try {
-      const child = this.#spawn(buildSessionLauncher(argv, env, calls), [inputFd, outputFd, outputFd]);
-      let timeout: Pick<CommandResult, 'hasTimedOut'> = {};
-      timer = setTimeout(() => {
-        timeout = { hasTimedOut: true };
-        killTree(child.pid);
-      }, timeoutMs);
-      await new Promise((resolve) => child.onExit(resolve));
-      const stdout = readOutput(outputFd);
-      return { argv, code: null, signal: null, ...child.exitStatus, ...timeout, stdout, stderr: '' };
-    } finally {
-      clearTimeout(timer);
-      for (const fd of [inputFd, outputFd]) closeSync(fd);
-    }
+    using input = openFile('/dev/null', 'r');
+    using output = ownDescriptor(libc.memfd_create('output', MFD_CLOEXEC));
+    const child = this.#spawn(buildSessionLauncher(argv, env, calls), [input.fd, output.fd, output.fd]);
+    let timeout: Pick<CommandResult, 'hasTimedOut'> = {};
+    using _timer = setTimeout(() => {
+      timeout = { hasTimedOut: true };
+      killTree(child.pid);
+    }, timeoutMs);
+    await new Promise((resolve) => child.onExit(resolve));
+    const stdout = readOutput(output.fd);
+    return { argv, code: null, signal: null, ...child.exitStatus, ...timeout, stdout, stderr: '' };
   }
 
   #resolveSettings(command: ContainerExec): ProcessSettings {
@@ -233,12 +229,8 @@ export class ContainerCommand {
   }
 
   #spawn(launcher: Buffer, stdio: readonly [number, number, number]): VforkProcess {
-    const fd = createProgram(launcher);
-    try {
-      return this.#node.runInNamespaces(() => new VforkProcess(toPath(fd), ['chaos'], {}, { fds: stdio }));
-    } finally {
-      closeSync(fd);
-    }
+    using program = ownDescriptor(createProgram(launcher));
+    return this.#node.runInNamespaces(() => new VforkProcess(toPath(program.fd), ['chaos'], {}, { fds: stdio }));
   }
 }
 

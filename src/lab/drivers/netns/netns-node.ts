@@ -378,16 +378,12 @@ export class NetnsNode implements StartedNode, ServiceNode {
     const init = this.#init;
     this.#closeReadyFd();
     if (init === null || init.exitStatus !== null) return true;
-    const exited = new Promise<boolean>((resolve) => {
-      const timer = setTimeout(resolve, EXIT_TIMEOUT_MS, false);
-      init.onExit(() => {
-        clearTimeout(timer);
-        resolve(true);
-      });
-    });
+    const exited = Promise.withResolvers<boolean>();
+    using _timer = setTimeout(exited.resolve, EXIT_TIMEOUT_MS, false);
+    init.onExit(() => exited.resolve(true));
     this.#isKilling = true;
     init.kill('SIGKILL');
-    return exited;
+    return await exited.promise;
   }
 }
 

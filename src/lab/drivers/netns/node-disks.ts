@@ -1,4 +1,4 @@
-import { chmodSync, closeSync, lstatSync, mkdirSync, openSync, readlinkSync } from 'node:fs';
+import { chmodSync, lstatSync, mkdirSync, readlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ChaosError, errorMessage } from '../../../base/errors/chaos-error.ts';
 import { Ext4Volume } from '../../../base/linux/block/ext4-volume.ts';
@@ -9,6 +9,7 @@ import type { TmpfsDirectory } from '../../../model/service/service.ts';
 import { DEFAULT_DISK_BYTES } from '../../../model/service/disks.ts';
 import type { NodeDisk } from '../lab.ts';
 import type { DiskSettings } from '../../../model/topology/topology.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
 
 /** The directory for node disks, in the engine's mount namespace. Their contents survive when a node is powered off. */
 const DISKS_DIRECTORY = '/run/disks';
@@ -74,14 +75,11 @@ export class NodeDisks {
   mountAfter(enterRoot: () => void): void {
     const unrecovered = this.all.find(({ volume }) => volume?.isShutDown === true);
     if (unrecovered !== undefined) throw new Error(`${this.#node}: disk ${unrecovered.path} has not been recovered`);
-    const opened = this.#declaredDisks.map(({ path, source }) => ({ path, fd: openSync(source, 'r') }));
-    try {
-      enterRoot();
-      for (const { path, fd } of opened) this.#mount(path, `/proc/self/fd/${fd}/.`);
-      this.#hasContent = true;
-    } finally {
-      for (const { fd } of opened) closeSync(fd);
-    }
+    using files = new DisposableStack();
+    const opened = this.#declaredDisks.map(({ path, source }) => ({ path, fd: files.use(openFile(source, 'r')).fd }));
+    enterRoot();
+    for (const { path, fd } of opened) this.#mount(path, `/proc/self/fd/${fd}/.`);
+    this.#hasContent = true;
   }
 
   #mount(path: string, source: string): void {

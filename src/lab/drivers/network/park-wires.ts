@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { catchError } from '../../../base/errors/catch-error.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { processesInNode } from '../../../base/linux/process/processes.ts';
@@ -15,6 +15,7 @@ import { Nftables } from '../../../base/linux/nftables/nftables.ts';
 import { collectCommandResult, spawnInNamespaces } from '../../../base/linux/process/spawn.ts';
 import { deleteLink, moveLink, setLinkUp, listLinks } from '../../../base/linux/rtnetlink/link.ts';
 import { createNamespaces, inNetns } from '../../../base/linux/syscall/namespaces.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
 import type { NodeInitExit, StartedNode } from '../lab.ts';
 
 /** The callbacks that every driver provides for powering a node off and on. */
@@ -80,16 +81,12 @@ export function detachNestedNamespaces(
   const isStacked = (link: LinkSettings): boolean =>
     initialSettings.some(({ index, name }) => name !== 'lo' && index === getForeignLowerIndex(link));
   for (const { pid } of processesInNode(node)) {
-    const fd = readOrDefault(undefined, () => openSync(`/proc/${pid}/ns/net`, 'r'));
-    if (fd === undefined) continue;
-    try {
-      const { ino } = fstatSync(fd);
-      if (!visited.has(ino))
-        inNetns(fd, () => withNetlink((socket) => deleteLinks(socket, readLinkSettings(socket).filter(isStacked))));
-      visited.add(ino);
-    } finally {
-      closeSync(fd);
-    }
+    using netns = readOrDefault(undefined, () => openFile(`/proc/${pid}/ns/net`, 'r'));
+    if (netns === undefined) continue;
+    const { ino } = fstatSync(netns.fd);
+    if (!visited.has(ino))
+      inNetns(netns.fd, () => withNetlink((socket) => deleteLinks(socket, readLinkSettings(socket).filter(isStacked))));
+    visited.add(ino);
   }
 }
 

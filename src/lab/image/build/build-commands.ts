@@ -93,12 +93,8 @@ export function readBuildCommands(
 }
 
 function splitWords(text: string): readonly string[] {
-  try {
-    return splitCommand(text.replace(/^[\s#]+/u, ''));
-  } catch (error) {
-    if (error instanceof UnclosedQuoteError) return text.split(/[\s"']+/u).filter((word) => word !== '');
-    throw error;
-  }
+  const words = catchError(UnclosedQuoteError, () => splitCommand(text.replace(/^[\s#]+/u, '')));
+  return words ?? text.split(/[\s"']+/u).filter((word) => word !== '');
 }
 
 const FLAG_WITHOUT_VALUE =

@@ -43,23 +43,17 @@ function createWorker(): Worker {
 
 type WithoutCallId<C> = C extends LinkWorkerCall ? Omit<C, 'callId'> : never;
 
-interface PendingCall {
-  readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
-}
-
 /** Implements `LinkNamespace` on the main thread by sending commands to the worker thread. */
 class LinkNamespaceClient implements LinkNamespace {
-  readonly started: Promise<QdiscSupport>;
+  readonly #start = Promise.withResolvers<QdiscSupport>();
+  readonly started: Promise<QdiscSupport> = this.#start.promise;
   readonly #originNs: number;
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #eventFd: number;
   readonly #stopFlag = new SharedArrayBuffer(4);
-  readonly #pendingCalls = new Map<number, PendingCall>();
+  readonly #pendingCalls = new Map<number, PromiseWithResolvers<void>>();
   readonly #listeners: ((reports: readonly LinkNamespaceReport[]) => void)[] = [];
-  #resolveStarted!: (qdiscSupport: QdiscSupport) => void;
-  #rejectStarted!: (error: Error) => void;
   #failure: Error | undefined;
   #lastCallId = 0;
   #closed = false;
@@ -73,10 +67,6 @@ class LinkNamespaceClient implements LinkNamespace {
     this.#worker = preloadedWorker ?? createWorker();
     preloadedWorker = undefined;
     this.#worker.postMessage({ start, port: port2 }, [port2]);
-    this.started = new Promise((resolve, reject) => {
-      this.#resolveStarted = resolve;
-      this.#rejectStarted = reject;
-    });
     // A caller that does not await `started` gets the error from its first call.
     this.started.catch(() => undefined);
     port1.on('message', (message: LinkWorkerMessage) => {
@@ -189,10 +179,10 @@ class LinkNamespaceClient implements LinkNamespace {
   #call(command: WithoutCallId<LinkWorkerCommand>): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const callId = ++this.#lastCallId;
-    return new Promise((resolve, reject) => {
-      this.#pendingCalls.set(callId, { resolve, reject });
-      this.#send({ ...command, callId });
-    });
+    const call = Promise.withResolvers<void>();
+    this.#pendingCalls.set(callId, call);
+    this.#send({ ...command, callId });
+    return call.promise;
   }
 
   #send(command: LinkWorkerCommand): void {
@@ -204,7 +194,7 @@ class LinkNamespaceClient implements LinkNamespace {
   #receive(message: LinkWorkerMessage): void {
     switch (message.type) {
       case 'started':
-        this.#resolveStarted(message.qdiscSupport);
+        this.#start.resolve(message.qdiscSupport);
         return;
       case 'reports':
         for (const listener of this.#listeners) listener(message.reports);
@@ -223,7 +213,7 @@ class LinkNamespaceClient implements LinkNamespace {
     }
   }
 
-  #takePendingCall(callId: number): PendingCall | undefined {
+  #takePendingCall(callId: number): PromiseWithResolvers<void> | undefined {
     const pending = this.#pendingCalls.get(callId);
     this.#pendingCalls.delete(callId);
     return pending;
@@ -233,10 +223,9 @@ class LinkNamespaceClient implements LinkNamespace {
   #fail(cause: Error): void {
     const error = new ChaosError('bug', `link namespace: ${cause.message}`, { cause });
     this.#failure = error;
-    this.#rejectStarted(error);
-    const waiting = [...this.#pendingCalls.values()];
+    this.#start.reject(error);
+    for (const call of this.#pendingCalls.values()) call.reject(error);
     this.#pendingCalls.clear();
-    for (const call of waiting) call.reject(error);
     const report: LinkNamespaceReport = { type: 'error', message: error.message };
     for (const listener of this.#listeners) listener([report]);
   }

@@ -10,6 +10,7 @@ import {
   type QdiscSpec,
 } from '../../../base/linux/rtnetlink/qdisc.ts';
 import { createIfb, createVeth, deleteLink } from '../../../base/linux/rtnetlink/link.ts';
+import { succeeds } from '../../../base/errors/catch-error.ts';
 import { NEUTRAL_NETEM_OPTIONS } from '../queue/netem-options.ts';
 import type { QdiscSupport } from '../link-namespace.ts';
 
@@ -55,11 +56,6 @@ function acceptsIfb(socket: NetlinkSocket): boolean {
 }
 
 function acceptsQdisc(socket: NetlinkSocket, device: number, qdisc: QdiscSpec): boolean {
-  try {
-    socket.request([addQdisc({ ifindex: device, handle: classId(1, 0), parent: TC_ROOT }, qdisc)]);
-    return true;
-  } catch (error) {
-    if (error instanceof NetlinkError && error.code === 'ENOENT') return false;
-    throw error;
-  }
+  const request = addQdisc({ ifindex: device, handle: classId(1, 0), parent: TC_ROOT }, qdisc);
+  return succeeds('ENOENT', () => socket.request([request]));
 }

@@ -1,5 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
 import type { ProcessInfo } from '../../../base/linux/process/processes.ts';
 import { toProcessRef } from '../../../lab/undo/refs.ts';
@@ -56,10 +57,7 @@ class SyncDelayTracer {
     // strace exits and detaches when the engine dies.
     const [program, ...argv] = dieWithParent(strace);
     this.#straceProcess = spawn(program, argv, { stdio: ['ignore', 'ignore', 'pipe'] });
-    this.#exited = new Promise((resolve) => {
-      this.#straceProcess.once('exit', resolve);
-      this.#straceProcess.once('error', resolve);
-    });
+    this.#exited = once(this.#straceProcess, 'exit').catch(() => undefined);
     this.#straceProcess.stderr?.on('data', (data: Buffer) => {
       const text = data.toString('utf8');
       this.delayedCallCount += text.split('(DELAYED)').length - 1;

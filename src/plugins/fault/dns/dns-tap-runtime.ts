@@ -1,5 +1,4 @@
 import { getOrCreate } from '../../../base/collections/maps.ts';
-import { errorCode } from '../../../base/errors/chaos-error.ts';
 import { RESOLVER_ADDRESS, RESOLVER_PORT } from '../../../model/topology/container/container-networks.ts';
 import { NetlinkError } from '../../../base/linux/netlink/socket.ts';
 import { NflogSocket, type LoggedFrame } from '../../../base/linux/nftables/nflog-socket.ts';
@@ -21,6 +20,7 @@ import { TimestampConverter } from '../../../base/linux/syscall/clock.ts';
 import { EPOLL } from '../../../base/linux/syscall/epoll.ts';
 import { libc, libcUnchecked } from '../../../base/linux/syscall/libc.ts';
 import { watchDescriptor } from '../../../base/linux/syscall/watch-descriptor.ts';
+import { catchError } from '../../../base/errors/catch-error.ts';
 import { readUint16Be } from '../../observe/decode/bytes.ts';
 import { decodeIp } from '../../observe/decode/ip.ts';
 
@@ -127,7 +127,7 @@ export class DnsTap {
     const toAddress = (address: string): SocketAddress =>
       toSocketAddress(address, address.startsWith('fe80:') ? ifindex : 0);
     const [source, target] = [toAddress(server), encodeSockaddr(toAddress(client), clientPort)];
-    try {
+    catchError(['EADDRNOTAVAIL', 'ENODEV'], () => {
       const fd = getOrCreate(this.#senderFds, `${server}%${source.scope}`, () =>
         openSocketInNode(this.#node, SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC, source.family, (opened) => {
           setSocketOption(opened, SO.PRIORITY, PRIORITY_MAJOR * 0x10000 + this.#index);
@@ -137,9 +137,7 @@ export class DnsTap {
         }),
       );
       libcUnchecked.sendto(fd, message, message.length, 0, target, target.length);
-    } catch (error) {
-      if (errorCode(error) !== 'EADDRNOTAVAIL' && errorCode(error) !== 'ENODEV') throw error;
-    }
+    });
   }
 
   close(): void {

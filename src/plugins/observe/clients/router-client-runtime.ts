@@ -352,12 +352,10 @@ class RouterClient {
   async #startStepReporting(): Promise<void> {
     // The lab may be ready before the first poll.
     this.#poll(() => true);
-    let timer: NodeJS.Timeout | undefined;
-    await Promise.race([
-      Promise.all(this.#daemons.map((daemon) => daemon.startStepReporting())),
-      new Promise((resolve) => (timer = setTimeout(resolve, START_TIMEOUT_MS))),
-    ]);
-    clearTimeout(timer);
+    const started = Promise.all(this.#daemons.map((daemon) => daemon.startStepReporting()));
+    const timeout = Promise.withResolvers<void>();
+    using _timer = setTimeout(timeout.resolve, START_TIMEOUT_MS);
+    await Promise.race([started, timeout.promise]);
   }
 
   #scheduleDelivery(): void {

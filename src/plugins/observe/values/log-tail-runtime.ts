@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync, statSync, type BigIntStats } from 'node:fs';
-import { errorCode } from '../../../base/errors/chaos-error.ts';
 import { watchFile } from './file-watch-runtime.ts';
 import type { ConfinedPath } from '../../../base/linux/fs/confined-path.ts';
+import { succeeds } from '../../../base/errors/catch-error.ts';
 
 const MAX_READ_BYTES = 8 * 2 ** 20;
 const TOO_FAST = `the log grew by more than ${MAX_READ_BYTES / 2 ** 20} MiB in one poll`;
@@ -81,7 +81,9 @@ export class LogTail {
   }
 
   #readFiles(path: ConfinedPath | undefined, onLine: (line: string) => void): void {
-    const isFound = path !== undefined && useIfExists(path, (pinned) => this.#readUpTo(pinned, onLine));
+    const isFound =
+      path !== undefined &&
+      succeeds(['ENOENT', 'ENOTDIR', 'ESRCH'], () => path.use((pinned) => this.#readUpTo(pinned, onLine)));
     if (!isFound) this.#readOpenFiles(onLine);
   }
 
@@ -216,16 +218,6 @@ export class LogTail {
   #rewind(): void {
     this.#offset = 0;
     this.#firstBytes = this.#lastBytes = this.#partialLine = EMPTY;
-  }
-}
-
-function useIfExists(path: ConfinedPath, body: (pinned: string) => void): boolean {
-  try {
-    path.use(body);
-    return true;
-  } catch (error) {
-    if (['ENOENT', 'ENOTDIR', 'ESRCH'].includes(errorCode(error) ?? '')) return false;
-    throw error;
   }
 }
 

@@ -2,8 +2,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { once } from 'node:events';
 import type Docker from 'dockerode';
-import { ChaosError } from '../../../../base/errors/chaos-error.ts';
+import { ChaosError, errorMessage } from '../../../../base/errors/chaos-error.ts';
 import { libc } from '../../../../base/linux/syscall/libc.ts';
 import { inNetns } from '../../../../base/linux/syscall/namespaces.ts';
 import { createDockerClient } from '../../../undo/docker.ts';
@@ -48,16 +49,10 @@ export async function startPrivateDocker(options: PrivateDockerOptions): Promise
   );
   closeSync(log);
   let exitReason: string | undefined;
-  const exited = new Promise<void>((resolve) => {
-    daemon.once('error', (error) => {
-      exitReason = error.message;
-      resolve();
-    });
-    daemon.once('exit', (code, exitSignal) => {
-      exitReason = exitSignal ?? `exit code ${String(code)}`;
-      resolve();
-    });
-  });
+  const exited = once(daemon, 'exit').then(
+    () => void (exitReason = daemon.signalCode ?? `exit code ${String(daemon.exitCode)}`),
+    (error: unknown) => void (exitReason = errorMessage(error)),
+  );
   const docker = await createDockerClient(ADDRESS);
   for (let waitedMs = 0; !(await isResponding(docker)); waitedMs += READY_POLL_MS) {
     signal.throwIfAborted();
