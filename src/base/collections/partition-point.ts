@@ -12,3 +12,8 @@ export function partitionPoint<Item>(sorted: ArrayLike<Item>, predicate: (item: 
   }
   return low;
 }
+
+/** Returns the index of the last time at or before `time`, or -1 if there is none. */
+export function findLastIndexAtOrBefore(sortedTimes: readonly number[], time: number): number {
+  return partitionPoint(sortedTimes, (each) => each > time) - 1;
+}

@@ -3,12 +3,12 @@ import type { PlannedFault } from '../../plugins/fault/planned-fault.ts';
 import type { SelectedKey } from '../../plugins/fault/target-selector.ts';
 import type { AllowedFailure } from '../../model/topology/allowed-failure.ts';
 import type { Topology } from '../../model/topology/topology.ts';
-import type { DerivedSignalSpec } from '../../plugins/observe/derived-signals.ts';
 import type { Expression } from '../../model/signal/expression.ts';
 import type { Quantity } from '../../model/signal/quantity.ts';
 import type { BetterDirection, MeasureForm } from '../../input/scenario/schema/schema-check.ts';
 import type { CompareRelation } from '../../input/scenario/schema/schema-compare.ts';
 import type { SourcePosition } from '../../base/errors/chaos-error.ts';
+import type { SignalProducer } from '../../plugins/observe/signals.ts';
 
 /**
  * A fully resolved scenario, in which all random choices have been made from the seed. It is plain JSON and is stored
@@ -95,14 +95,7 @@ export interface PlannedCondition {
   readonly expression: Expression;
 }
 
-export interface PlannedObserver {
-  readonly id: string;
-  readonly kind: string;
-  /** Validated by the kind's schema, in canonical units. */
-  readonly params: unknown;
-  /** The signals that an observer's `derived` key defines, or the `ok` signal of a probe with several receivers. */
-  readonly derived?: readonly DerivedSignalSpec[];
-}
+export type PlannedObserver = SignalProducer;
 
 export interface PlannedProbe extends PlannedObserver {
   readonly ok: PlannedProbeOk;

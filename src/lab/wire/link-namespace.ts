@@ -6,6 +6,7 @@ import type {
   WireDirection,
   DesiredEffect,
 } from '../../model/desired-state/desired-effect.ts';
+import type { FaultVerificationEvent } from '../../model/events/events.ts';
 
 /**
  * The main thread's interface to the link namespace, the network namespace that lies between the nodes and impairs
@@ -432,39 +433,34 @@ export interface SegmentTraffic extends WireDirection {
  * The measured effect of one fault in one link direction. `seen` is the number of frames that the fault matched, and
  * `hit` is the number that it affected.
  */
-export interface VerificationReport extends WireDirection {
+export interface VerificationReport extends WireDirection, Pick<FaultVerificationEvent, StoredMeasurement> {
   readonly type: 'verification';
   /** The fault name from `DesiredEffect.fault`. */
   readonly fault: string;
   readonly quantity: ExpectedEffect['quantity'];
-  readonly seen: number;
-  readonly hit: number;
-  /** For a `larger-than` fault, the number of frames that were close to the size limit or above it. */
-  readonly near?: number;
-  /** The frames that passed because the fault could not tell whether it applies to them, or could not answer them. */
-  readonly undecided?: number;
-  /** For a partition, the packets that a router carried from one side to the other. */
-  readonly routed?: number;
-  /** For a partition: the frames to a shared MAC address that the other side had used last. Absent if there were none. */
-  readonly misdirected?: number;
-  /** In an existing lab, the frames that the node sent around the fault's rules or qdiscs. */
-  readonly bypassed?: number;
-  /** In an existing lab, true if the link had carrier at some time during a carrier loss. */
-  readonly raised?: true;
-  /** For a fault that sends frames, the frames that were due but were not sent. */
-  readonly unsent?: number;
   /** True for the interim counts of a kept fault, taken when its step ends. */
   readonly isAtStepEnd?: true;
   /** For a fault that varies while active, the configured value averaged over these frames. */
   readonly asked?: number;
   /** For a loss that varies while active, the ratio of its rule averaged over the time. */
   readonly timeRatio?: number;
-  /** For a Markov loss model: the frames by netem's own count, and how often the model may have started anew. */
-  readonly netem?: { readonly frames: number; readonly starts: number };
   /**
    * The value measured from frame timestamps, or null if no frame was usable. For such a measurement, `seen` is the
    * number of observed frames and `hit` is the number of usable ones.
    */
   readonly measured?: number | null;
-  readonly interval?: readonly [low: number, high: number];
 }
+
+/** The fields that the event log stores under the same names. */
+type StoredMeasurement =
+  | 'seen'
+  | 'hit'
+  | 'near'
+  | 'undecided'
+  | 'routed'
+  | 'misdirected'
+  | 'bypassed'
+  | 'raised'
+  | 'unsent'
+  | 'netem'
+  | 'interval';

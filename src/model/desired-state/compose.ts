@@ -12,6 +12,7 @@ import type {
   SendRule,
 } from './direction-state.ts';
 import { isLowRate } from '../../base/net/low-rate.ts';
+import { canonicalJson } from '../../base/collections/checksum.ts';
 import { frameClassKey } from './frame-class-key.ts';
 import type { Impairment, DesiredEffect, FrameClass, WireDirection } from './desired-effect.ts';
 
@@ -235,13 +236,4 @@ function sortRules<R extends { readonly fault: string; readonly match?: FrameCla
     .map((rule) => ({ rule, key: getKey(rule) }))
     .sort((a, b) => compareText(a.key, b.key))
     .map(({ rule }) => rule);
-}
-
-/** Returns JSON with sorted keys, so that {a, b} and {b, a} are equal. */
-function canonicalJson(value: unknown): string {
-  return JSON.stringify(value, (_, inner: unknown) =>
-    typeof inner === 'object' && inner !== null && !Array.isArray(inner)
-      ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => compareText(a, b)))
-      : inner,
-  );
 }

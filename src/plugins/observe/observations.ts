@@ -5,27 +5,7 @@ import type { LinkNamespaceReport } from '../../lab/wire/link-namespace.ts';
  * A report of an interface's state, from netlink. Reducers turn such reports into signals. Times are lab time in
  * nanoseconds.
  */
-export interface LinkObservation {
-  readonly tNs: number;
-  readonly node: string;
-  readonly interface: string;
-  readonly gone: boolean;
-  readonly adminUp: boolean;
-  readonly carrier: boolean;
-  readonly mac: string;
-  /** IFLA_BRPORT_STATE, or null if the interface is not a bridge port. */
-  readonly portState: number | null;
-  readonly ifindex?: number;
-  /** The name of the bridge or bond that the interface belongs to. */
-  readonly bridge?: string | null;
-  /** The ifindex of the lower interface of a VLAN or macvlan, or 0 if there is none. */
-  readonly lower?: number;
-  /** The VLAN tag that the interface's frames get on the lower interface, or null if they get none. */
-  readonly vlan?: number | null;
-  readonly isVrf?: true;
-  /** The network identifier of a VXLAN interface. */
-  readonly vni?: number;
-}
+export type LinkObservation = Omit<Extract<LinkNamespaceReport, { type: 'link' }>, 'type'>;
 
 export function isLinkUp(link: LinkObservation | undefined): boolean {
   return link !== undefined && !link.gone && link.adminUp && link.carrier;

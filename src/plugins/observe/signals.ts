@@ -23,8 +23,9 @@ export interface GuardedStep {
 export interface SignalProducer {
   readonly id: string;
   readonly kind: string;
-  /** Already validated by the kind's schema. */
+  /** Validated by the kind's schema, in canonical units. */
   readonly params: unknown;
+  /** The signals that an observer's `derived` key defines, or the `ok` signal of a probe with several receivers. */
   readonly derived?: readonly DerivedSignalSpec[];
 }
 

@@ -8,7 +8,6 @@ import type { PlannedStep } from '../../experiment/plan/plan.ts';
 import { getClaimId } from './claims.ts';
 import type { Finding } from './decide.ts';
 import { formatFailureSentence } from './explain/failure-sentence.ts';
-import { formatConditionState } from './explain/format-condition-state.ts';
 import { formatList, formatNs } from '../../base/text/format.ts';
 import type { EvidenceAxis, MissingRunEvidence } from './validity/missing-evidence.ts';
 import type { Cause, CheckResult, CleanupAxis, StepProblem, Verdict } from './result.ts';
@@ -16,6 +15,7 @@ import { explainEarlyEnd, type RunTimes } from './log/run-times.ts';
 import { withAdvice } from './validity/advice.ts';
 import { findSetupFailures, suggestKernel, suggestMayFail } from './validity/setup-failures.ts';
 import type { ConditionState } from '../../model/events/step-events.ts';
+import { formatUnmetConditions } from './explain/format-condition-state.ts';
 
 const UNSTEADY_CONDITIONS =
   "all conditions were true at the end, but not for as long as 'ready.hold'. On a lossy link, give the probe an 'ok' limit";
@@ -185,8 +185,8 @@ function findLabProblem({ run, events, times }: RunEvidence): Cause | undefined 
 
 /** The problems of the daemons come first. They replace the symptoms, which `listReadyDetails` still gives. */
 function describeUnmetConditions({ causes = [], conditions }: NeverReadyEvent): readonly string[] {
-  if (causes.length === 0) return [formatUnmetConditions({ conditions })];
-  return [...causes, formatUnmetConditions({ conditions: conditions.map(({ because: _, ...state }) => state) })];
+  if (causes.length === 0) return [explainNeverReady(conditions)];
+  return [...causes, explainNeverReady(conditions.map(({ because: _, ...state }) => state))];
 }
 
 /** Lab files often publish a port that the service does not use. */
@@ -206,12 +206,11 @@ export function listReadyDetails(events: readonly RunEvent[], reason: string): r
   const label = (prefix: string, texts: readonly string[] = []): readonly string[] =>
     texts.flatMap((text) => (reason.includes(text) ? [] : `${prefix}: ${text}`));
   return selectEvents(events, 'never-ready').flatMap((event) => [
-    ...label('Not ready', [formatUnmetConditions(event)]),
+    ...label('Not ready', [explainNeverReady(event.conditions)]),
     ...label('Also found', [...(event.causes ?? []), ...(event.otherProblems ?? [])]),
   ]);
 }
 
-function formatUnmetConditions({ conditions }: { readonly conditions: readonly ConditionState[] }): string {
-  const unmet = conditions.filter((condition) => condition.value !== true);
-  return unmet.map(formatConditionState).join('; ') || UNSTEADY_CONDITIONS;
+function explainNeverReady(conditions: readonly ConditionState[]): string {
+  return formatUnmetConditions(conditions) || UNSTEADY_CONDITIONS;
 }

@@ -1,5 +1,5 @@
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
-import { catchError } from '../../errors/catch-error.ts';
+import { catchError, succeeds } from '../../errors/catch-error.ts';
 import { errorCode } from '../../errors/chaos-error.ts';
 
 /** Error codes which mean that a file or process is missing or not accessible. */
@@ -58,10 +58,5 @@ export function isExecutable(path: string): boolean {
 }
 
 function hasAccess(path: string, mode: number): boolean {
-  try {
-    accessSync(path, mode);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(Error, () => accessSync(path, mode));
 }

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { errorCode } from '../../errors/chaos-error.ts';
+import { catchError } from '../../errors/catch-error.ts';
 
 /** The wall clock of a node in the embedded kernel, as /proc/PID/clock shows it (kernel patch 0026). */
 export interface NodeClock {
@@ -28,15 +29,12 @@ export function hasPrivateClocks(): boolean {
 
 /** Returns the clock of the node that runs the process. Undefined if the process is gone or shares our clock. */
 export function readNodeClock(pid: number | null): NodeClock | undefined {
-  try {
+  return catchError(['ENOENT', 'ESRCH', 'EACCES'], () => {
     const [offset = '', ...flags] = readFileSync(`/proc/${String(pid)}/clock`, 'utf8').split(/\s/u);
     const [wasChanged = false, wasReadByNode = false, wasReadByProcess = false] = flags.map((flag) => flag === '1');
     // The kernel does not count a gradual correction or a leap second as a change.
     return { offsetNs: BigInt(offset), wasChanged: wasChanged || offset !== '0', wasReadByNode, wasReadByProcess };
-  } catch (error) {
-    if (['ENOENT', 'ESRCH', 'EACCES'].includes(errorCode(error) ?? '')) return undefined;
-    throw error;
-  }
+  });
 }
 
 export interface ClockChange {

@@ -4,12 +4,10 @@ import {
   attribute,
   decodeAttributes,
   decodeCString,
-  encodeU32,
-  encodeCString,
   type NetlinkRequest,
 } from '../netlink/message.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { changeLink, dumpLinks, interfaceHeader, RTM_LINK } from './link.ts';
+import { dumpLinks, interfaceHeader, RTM_LINK } from './link.ts';
 
 /* The settings of a link that survive a move to another network namespace: linux/if_link.h. */
 
@@ -42,14 +40,6 @@ export function readLinkSettings(socket: NetlinkSocket): readonly LinkSettings[]
 /** Returns the index of a link's lower interface or veth peer, if that is in another network namespace. */
 export function getForeignLowerIndex({ attributes }: LinkSettings): number | undefined {
   return attributes.has(IFLA.LINK_NETNSID) ? attributes.get(IFLA.LINK)?.readUInt32LE(0) : undefined;
-}
-
-/** Builds a request that moves a link to another network namespace and renames it. */
-export function moveLinkAsRequest(index: number, name: string, netnsFd: number): NetlinkRequest {
-  return changeLink(`move ${name}`, index, [
-    attribute(IFLA.IFNAME, encodeCString(name)),
-    attribute(IFLA.NET_NS_FD, encodeU32(netnsFd)),
-  ]);
 }
 
 /** Returns the requests that restore a link's original settings. */

@@ -186,12 +186,15 @@ export function moveLink(index: number, netnsFd: number, label: string): Netlink
   return changeLink(`move ${label}`, index, [attribute(IFLA.NET_NS_FD, encodeU32(netnsFd))]);
 }
 
-/** Like `moveLink`, but also sets a new name and index. Requires Linux 5.13. */
-export function moveAndRenameLink(index: number, to: Pick<VethEnd, 'name' | 'index' | 'netnsFd'>): NetlinkRequest {
+/** Like `moveLink`, but also sets a new name. A new index requires Linux 5.13. */
+export function moveAndRenameLink(
+  index: number,
+  to: Pick<VethEnd, 'name' | 'netnsFd'> & { readonly index?: number },
+): NetlinkRequest {
   return changeLink(`move ${to.name}`, index, [
     attribute(IFLA.IFNAME, encodeCString(to.name)),
     attribute(IFLA.NET_NS_FD, encodeU32(to.netnsFd)),
-    attribute(IFLA.NEW_IFINDEX, encodeU32(to.index)),
+    ...(to.index === undefined ? [] : [attribute(IFLA.NEW_IFINDEX, encodeU32(to.index))]),
   ]);
 }
 

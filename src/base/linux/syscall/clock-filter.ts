@@ -1,6 +1,8 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { readSync } from 'node:fs';
+import { attempt, catchError } from '../../errors/catch-error.ts';
 import { assembleBpf, BPF, instruction, jumpIf } from '../packet/classic-bpf.ts';
-import { bufferAddress, ERRNO, libc, libcUnchecked, SystemCallError } from './libc.ts';
+import { withFile } from '../fs/with-file.ts';
+import { bufferAddress, ERRNO, libc, libcUnchecked } from './libc.ts';
 import { getSystemCallNumber } from './numbers.ts';
 
 /** A seccomp filter that hands the calls that can set a clock to a listener. See seccomp_unotify(2). */
@@ -97,7 +99,8 @@ export function answerClockCall(
   libcUnchecked.poll(pollFd, 1, 0);
   const events = pollFd.readUInt16LE(6);
   if ((events & POLLIN) === 0) return (events & POLLHUP) === 0 ? 'idle' : 'ended';
-  try {
+  // The errors mean that a signal has interrupted the call.
+  catchError(['ENOENT', 'EINTR'], () => {
     // struct seccomp_notif has an ID, a thread, flags and a struct seccomp_data.
     const request = Buffer.alloc(80);
     libc.ioctlWithData(listener, IOCTL_RECEIVE, request);
@@ -113,23 +116,15 @@ export function answerClockCall(
       onRefused(thread, call === 'ioctl' ? 'an ioctl of the hardware clock' : call);
     }
     libc.ioctlWithData(listener, IOCTL_SEND, response);
-  } catch (error) {
-    // A signal has interrupted the call.
-    if (!(error instanceof SystemCallError) || !['ENOENT', 'EINTR'].includes(error.code)) throw error;
-  }
+  });
   return 'answered';
 }
 
 /** `modes` is the first field of every variant of struct timex. */
 function hasReadingModes(thread: number, address: bigint): boolean {
   const modes = Buffer.alloc(4);
-  let memory: number | undefined;
-  try {
-    memory = openSync(`/proc/${thread}/mem`, 'r');
-    return readSync(memory, modes, 0, 4, address) === 4 && READING_MODES.includes(modes.readUInt32LE());
-  } catch {
-    return false;
-  } finally {
-    if (memory !== undefined) closeSync(memory);
-  }
+  const read = (memory: number): number => readSync(memory, modes, 0, 4, address);
+  return (
+    attempt(() => withFile(`/proc/${thread}/mem`, 'r', read)) === 4 && READING_MODES.includes(modes.readUInt32LE())
+  );
 }

@@ -5,7 +5,7 @@ import type { NodeInitExit } from '../../../model/events/lab-events.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import { formatLabTimestamp, formatElapsedMs } from '../../format-time.ts';
 import type { SignalEvent } from './unusual-signals.ts';
-import type { ConditionState } from '../../../model/events/step-events.ts';
+import { formatUnmetConditions } from '../../../results/check/explain/format-condition-state.ts';
 
 /** Describes an event in one line, without its time. Returns undefined for events that are not shown. */
 export function describeEvent(event: RunEvent, formattedValue?: string): string | undefined {
@@ -143,17 +143,4 @@ function describeStepBoundary({ step, edge, row }: Extract<StepEvent, { type: 'e
     default:
       return edge satisfies never;
   }
-}
-
-function formatUnmetConditions(conditions: readonly ConditionState[]): string {
-  const unmet = conditions.filter((condition) => condition.value !== true);
-  return unmet
-    .map(({ text, signals, shown, because }) => {
-      const values = Object.entries(signals).map(([name, value]) => {
-        return `${name} = ${value === null ? 'unknown' : (shown?.[name] ?? String(value))}`;
-      });
-      const reasons = because === undefined ? '' : `: ${because.join('; ')}`;
-      return (values.length === 0 ? text : `${text} (${values.join(', ')})`) + reasons;
-    })
-    .join('; ');
 }

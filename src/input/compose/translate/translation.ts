@@ -50,11 +50,10 @@ export class Translation {
     this.#problems.set(JSON.stringify([position, problem.message]), { position, ...problem });
   }
 
-  /** Tells the user that chaos does not apply the value at `path`. With `otherLab`, the run is inconclusive. */
-  notify(path: YamlPath, key: string, message: string, flags: Pick<IgnoredSetting, 'otherLab'> = {}): void {
+  /** Tells the user that chaos does not apply the value at `path`. */
+  notify(path: YamlPath, key: string, message: string): void {
     const id = JSON.stringify([key, message]);
-    if (!this.#notices.has(id))
-      this.#notices.set(id, { key, message, ...flags, position: this.project.positionOf(path, 'key') });
+    if (!this.#notices.has(id)) this.#notices.set(id, { key, message, position: this.project.positionOf(path, 'key') });
   }
 
   /** @throws ChaosError 'invalid' with all problems */

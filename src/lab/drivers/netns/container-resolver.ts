@@ -193,14 +193,10 @@ class Resolver {
       for await (const reply of readMessages(socket)) return reply;
       return undefined;
     }
-    const socket = connectUdpFrom(this.#node, endpoints).on('error', () => undefined);
-    try {
-      await once(socket, 'connect', { signal });
-      socket.send(query);
-      const [reply] = (await once(socket, 'message', { signal })) as [Buffer];
-      return reply;
-    } finally {
-      socket.close();
-    }
+    await using socket = connectUdpFrom(this.#node, endpoints).on('error', () => undefined);
+    await once(socket, 'connect', { signal });
+    socket.send(query);
+    const [reply] = (await once(socket, 'message', { signal })) as [Buffer];
+    return reply;
   }
 }

@@ -5,7 +5,6 @@ import { processesInNode } from '../../../base/linux/process/processes.ts';
 import { flushConnections } from '../../../base/linux/netlink/conntrack.ts';
 import {
   getForeignLowerIndex,
-  moveLinkAsRequest,
   readLinkSettings,
   resetLinkRequests,
   type LinkSettings,
@@ -13,7 +12,7 @@ import {
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { Nftables } from '../../../base/linux/nftables/nftables.ts';
 import { collectCommandResult, spawnInNamespaces } from '../../../base/linux/process/spawn.ts';
-import { deleteLink, moveLink, setLinkUp, listLinks } from '../../../base/linux/rtnetlink/link.ts';
+import { deleteLink, listLinks, moveAndRenameLink, moveLink, setLinkUp } from '../../../base/linux/rtnetlink/link.ts';
 import { createNamespaces, inNetns } from '../../../base/linux/syscall/namespaces.ts';
 import { openFile } from '../../../base/linux/fs/with-file.ts';
 import type { NodeInitExit, StartedNode } from '../lab.ts';
@@ -128,7 +127,9 @@ function removeInterfaces(parkingNetnsFd: number, initialSettings: readonly Link
   const linkInterfaces = initialSettings.filter(({ name }) => name !== 'lo' && !missing.includes(name));
   withNetlink((socket) => {
     // Move them by index, because the node may have renamed them.
-    socket.request(linkInterfaces.map(({ index, name }) => moveLinkAsRequest(index, name, parkingNetnsFd)));
+    socket.request(
+      linkInterfaces.map(({ index, name }) => moveAndRenameLink(index, { name, netnsFd: parkingNetnsFd })),
+    );
     deleteLinks(
       socket,
       listLinks(socket).filter(({ name }) => name !== 'lo'),

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { tryLock, trySharedLock } from '../../../base/linux/fs/file-lock.ts';
+import { ownDescriptor } from '../../../base/linux/fs/with-file.ts';
 import { imageInterruptedError, type StoreOptions } from '../run-store-command.ts';
 
 /**
@@ -23,7 +24,7 @@ export function tryLockStore(store: string, name: keyof typeof LOCKS): Disposabl
   const fd = openSync(join(store, LOCKS[name].file), 'a+', 0o600);
   fchmodSync(fd, 0o600);
   const outcome = LOCKS[name].acquire(fd);
-  if (outcome === 'acquired') return { [Symbol.dispose]: () => closeSync(fd) };
+  if (outcome === 'acquired') return ownDescriptor(fd);
   closeSync(fd);
   if (outcome === 'busy') return undefined;
   throw new ChaosError('cannot-run-here', `cannot lock ${store} (${outcome})`);

@@ -1,19 +1,11 @@
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, openSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
 import { errorMessage } from '../../../base/errors/chaos-error.ts';
 import { readIfExists } from '../../../base/linux/fs/read-or-default.ts';
 import type { Environment } from '../../../base/linux/process/environment.ts';
+import { ownDescriptor } from '../../../base/linux/fs/with-file.ts';
 import type { StoreProgressCallback } from '../store/store-workspace.ts';
 
 const dockerConfigSchema = z.object({
@@ -53,7 +45,7 @@ export async function exposeDockerLogin(
   rmSync(file);
   writeFileSync(fd, JSON.stringify({ auths: { [server]: { auth, ...(isToken && { identitytoken: login.Secret }) } } }));
   symlinkSync(`${realpathSync('/proc/self')}/fd/${fd}`, file);
-  return { [Symbol.dispose]: () => closeSync(fd) };
+  return ownDescriptor(fd);
 }
 
 async function readLogin(server: string, environment: Environment): Promise<z.infer<typeof loginSchema> | undefined> {

@@ -10,43 +10,9 @@ import { layerDigest } from '../layers/layer-digest.ts';
 import { ATTRIBUTES_FILE } from '../layers/layer-files.ts';
 import type { StoreWorkspace, StoreProgressCallback } from '../store/store-workspace.ts';
 import { ARCHIVE_INDEX_FILE } from '../store/store.ts';
-import type { ImageManifest } from '../../../model/topology/image-manifest.ts';
+import { imageManifestSchema, type ImageManifest } from '../../../model/topology/image-manifest.ts';
 import { decompressTar } from './decompress.ts';
 import { unpackExportedImages } from './unpack-export.ts';
-
-const stringList = z.array(z.string());
-const stringMap = z.record(z.string(), z.string());
-
-/** Validates manifests from an archive, because their values become paths. */
-const imageManifestSchema: z.ZodType<ImageManifest> = z.strictObject({
-  name: z.string().min(1).max(200),
-  layers: z.array(z.string().regex(/^[0-9a-f]{16}$/)).min(1),
-  release: z.string().regex(/^[a-z]*$/),
-  packages: stringMap,
-  recipe: z.string().exactOptional(),
-  digest: z.string().exactOptional(),
-  buildInputs: z.string().exactOptional(),
-  added: z.record(z.string(), z.strictObject({ version: z.string(), sha256: z.string() })).exactOptional(),
-  config: z.strictObject({
-    entrypoint: stringList.exactOptional(),
-    cmd: stringList.exactOptional(),
-    env: stringMap.exactOptional(),
-    user: z.string().exactOptional(),
-    workingDirectory: z.string().exactOptional(),
-    volumes: stringList.exactOptional(),
-    stopSignal: z.string().exactOptional(),
-    healthcheck: z
-      .strictObject({
-        argv: stringList,
-        intervalS: z.number().positive().exactOptional(),
-        timeoutS: z.number().positive().exactOptional(),
-        retries: z.number().positive().exactOptional(),
-        startPeriodS: z.number().positive().exactOptional(),
-        startIntervalS: z.number().positive().exactOptional(),
-      })
-      .exactOptional(),
-  }),
-});
 
 export interface ExportImagesCommand {
   readonly action: 'export';

@@ -1,4 +1,3 @@
-import type { HealthCheck } from '../../../model/topology/topology.ts';
 import { omitInheritedTiming, parseHealthTest } from '../../../model/service/health-check.ts';
 import type { ImageConfig } from '../../../model/topology/image-manifest.ts';
 import type { OciConfig } from './parse-oci-config.ts';
@@ -30,7 +29,7 @@ function toHealthCheck({
   StartPeriod = 0,
   StartInterval = 0,
   Retries = 0,
-}: NonNullable<NonNullable<OciConfig['config']>['Healthcheck']>): Partial<HealthCheck> | undefined {
+}: NonNullable<NonNullable<OciConfig['config']>['Healthcheck']>): ImageConfig['healthcheck'] {
   const argv = parseHealthTest(Test ?? []);
   if (!isNonEmptyList(argv)) return undefined;
   const timing = { intervalS: Interval / 1e9, timeoutS: Timeout / 1e9, startPeriodS: StartPeriod / 1e9 };
@@ -50,7 +49,7 @@ export function toOciConfig(config: ImageConfig): object {
     Volumes: Object.fromEntries(volumes.map((path) => [path, {}])),
     StopSignal: config.stopSignal,
     Healthcheck: healthcheck && {
-      Test: ['CMD', ...(healthcheck.argv ?? [])],
+      Test: ['CMD', ...healthcheck.argv],
       Interval: toNs(healthcheck.intervalS),
       Timeout: toNs(healthcheck.timeoutS),
       StartPeriod: toNs(healthcheck.startPeriodS),

@@ -294,11 +294,6 @@ export class StateApplier {
     this.#rules.applyStates(new Map(), new Map([[key, state]]), this.#getIdleState);
   }
 
-  /** The current states of all directions that have faults. */
-  get states(): ReadonlyMap<string, LinkDirectionState> {
-    return this.#states;
-  }
-
   #computeTransition(desired: ReadonlyMap<string, DirectionState>): StateTransition {
     const states = new Map<string, LinkDirectionState>();
     const requests: QueueRequest[] = [];

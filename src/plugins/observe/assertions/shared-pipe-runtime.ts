@@ -3,6 +3,8 @@ import { Socket } from 'node:net';
 import { DirectoryWatch, type DirectoryEvent } from '../../../base/linux/fs/directory-watch.ts';
 import { libc, libcUnchecked } from '../../../base/linux/syscall/libc.ts';
 import { mountScratchTmpfs } from '../../../base/linux/syscall/mount.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
+import { attempt } from '../../../base/errors/catch-error.ts';
 import type { NodeOutput, OutputStream } from './node-output.ts';
 import { SHARED_DIRECTORY, SHARED_FILE } from './output-paths.ts';
 
@@ -76,20 +78,11 @@ export class SharedPipe {
 
   /** Returns whether the pipe still has a reader. Without one, a non-blocking open for writing fails (fifo(7)). */
   #closeAndDetectReader(): boolean {
-    const openWriter = (fd: number): number =>
-      openSync(`/proc/self/fd/${fd}`, constants.O_WRONLY | constants.O_NONBLOCK);
-    let writer: number | undefined;
-    try {
-      // A reader would see the end of the file and exit if the pipe had no writer.
-      writer = openWriter(this.#fd);
-      this.#socket.destroy();
-      closeSync(openWriter(writer));
-      return true;
-    } catch {
-      return false;
-    } finally {
-      this.#socket.destroy();
-      if (writer !== undefined) closeSync(writer);
-    }
+    const openWriter = (fd: number) => openFile(`/proc/self/fd/${fd}`, constants.O_WRONLY | constants.O_NONBLOCK);
+    // A reader would see the end of the file and exit if the pipe had no writer.
+    using writer = attempt(() => openWriter(this.#fd));
+    this.#socket.destroy();
+    using secondWriter = writer && attempt(() => openWriter(writer.fd));
+    return secondWriter !== undefined;
   }
 }

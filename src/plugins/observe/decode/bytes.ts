@@ -35,16 +35,3 @@ export function readHexString(bytes: Uint8Array, offset: number, length: number,
   }
   return text;
 }
-
-/**
- * Returns the uncomplemented sum of 16-bit words for the Internet checksum (RFC 1071). It is 0xffff if the checksum is
- * valid.
- */
-export function onesComplementSum(bytes: Uint8Array, from: number, to: number, start = 0): number {
-  let sum = start;
-  for (let offset = from; offset < to; offset += 2) {
-    sum += offset + 1 < to ? readUint16Be(bytes, offset) : (bytes[offset] ?? 0) << 8;
-  }
-  while (sum > 0xffff) sum = (sum & 0xffff) + (sum >>> 16);
-  return sum;
-}

@@ -1,5 +1,6 @@
 import type { IpFamily } from '../../../base/net/ip-address.ts';
-import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
+import { onesComplementSum } from '../../../base/net/internet-checksum.ts';
+import { readIpv4Address, readIpv6Address, readUint16Be } from './bytes.ts';
 
 /** A decoded IPv4 or IPv6 packet. */
 export interface IpPacket {

@@ -1,4 +1,5 @@
-import { onesComplementSum, readIpv4Address, readUint16Be, readUint32Be } from './bytes.ts';
+import { onesComplementSum } from '../../../base/net/internet-checksum.ts';
+import { readIpv4Address, readUint16Be, readUint32Be } from './bytes.ts';
 import type { OspfBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
 

@@ -1,4 +1,5 @@
-import { readIpv4Address, readIpv6Address, onesComplementSum, readUint16Be } from './bytes.ts';
+import { onesComplementSum } from '../../../base/net/internet-checksum.ts';
+import { readIpv4Address, readIpv6Address, readUint16Be } from './bytes.ts';
 import type { VrrpBody } from './frame.ts';
 import type { IpPacket } from './ip.ts';
 

@@ -2,7 +2,7 @@ import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { Expression, Moment, SignalValue } from '../../../model/signal/expression.ts';
 import { evaluate } from '../../../input/scenario/expression/evaluate.ts';
 import type { PartialValue } from '../../../input/scenario/expression/partial-value.ts';
-import { findLastChangeIndex } from '../log/signal-history.ts';
+import { findLastIndexAtOrBefore } from '../../../base/collections/partition-point.ts';
 import { resolveBoundary } from '../windows.ts';
 import { findValueBeforeStep, toExactChange } from './assumptions.ts';
 import { getSampledPaths, splitEarlierTerms, type EarlierTerm } from './earlier-terms.ts';
@@ -49,7 +49,7 @@ function toPreviousTerm(path: string, term: EarlierTerm, fromNs: number, log: Si
   const { of } = term;
   const findLastKnown = (signal: string): SignalValue => {
     const { fromNs: times = [], values = [] } = log.histories.get(signal) ?? {};
-    let index = findLastChangeIndex(times, fromNs);
+    let index = findLastIndexAtOrBefore(times, fromNs);
     while (values[index] === null) index -= 1;
     return values[index] ?? null;
   };

@@ -1,16 +1,11 @@
-import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import { findLastIndexAtOrBefore, partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { isInconclusiveProblem } from '../../../plugins/probe/requests/failure.ts';
 import type { Expression } from '../../../model/signal/expression.ts';
 import { isIncomplete, toPartialValue, toShownValue } from '../../../input/scenario/expression/incomplete-value.ts';
 import { getStringLiterals } from '../../../input/scenario/expression/operands.ts';
 import { findFaultBoundaryAt } from '../log/run-times.ts';
-import {
-  findLastChangeIndex,
-  listLoggedValues,
-  sliceReportedHistory,
-  type SignalHistory,
-} from '../log/signal-history.ts';
+import { listLoggedValues, sliceReportedHistory, type SignalHistory } from '../log/signal-history.ts';
 import { listOverlapping } from '../time-spans.ts';
 import { findFirstAnswerNs } from './answer-times.ts';
 import { dateByCause, getEarliestChangeNs, toExactChange, type SignalChange } from './assumptions.ts';
@@ -146,7 +141,7 @@ function listUnsampledEnd(
 /** The log rounds the end of a wait. If that end can lie after the start of a window, the value before it matters too. */
 function getReadStartNs(history: SignalHistory | undefined, fromNs: number): number {
   if (history?.timeErrors === undefined) return fromNs;
-  const changedNs = history.fromNs[findLastChangeIndex(history.fromNs, fromNs)] ?? -Infinity;
+  const changedNs = history.fromNs[findLastIndexAtOrBefore(history.fromNs, fromNs)] ?? -Infinity;
   return changedNs + (history.timeErrors.get(changedNs)?.laterNs ?? 0) > fromNs ? changedNs - 1 : fromNs;
 }
 
@@ -207,7 +202,7 @@ function findInFlightStartNs(
   // Each pair of a matrix has its own packets.
   const results = probe.answered ?? histories.get(path.endsWith(']') ? path : `${probe.id}.ok`);
   const { fromNs = [], values = [] } = results ?? {};
-  const index = findLastChangeIndex(fromNs, toNs - 1);
+  const index = findLastIndexAtOrBefore(fromNs, toNs - 1);
   const changedNs = fromNs[index] ?? -Infinity;
   const isCoarserThanRequests = resolutionNs > probe.intervalNs;
 

@@ -1,7 +1,7 @@
 /** What the probes would have logged if the computation that the warp clock missed had taken its time. */
 import { maxOf, sumBy, unique } from '../../../base/collections/lists.ts';
 import { getOrCreate, memoizeByIdentity } from '../../../base/collections/maps.ts';
-import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import { findLastIndexAtOrBefore, partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { isIncomplete } from '../../../input/scenario/expression/incomplete-value.ts';
 import { NS_PER_S } from '../../../input/scenario/units.ts';
@@ -10,13 +10,7 @@ import type { SignalValue } from '../../../model/signal/expression.ts';
 import { delayErrorNs, encodeDelays } from '../../../plugins/probe/packets/delay-samples.ts';
 import type { CheckContext } from '../check-context.ts';
 import { decodeRequests, isAnswer, type Answer } from '../log/probe-log.ts';
-import {
-  findLastChangeIndex,
-  getSignalFlow,
-  getSignalOwner,
-  toSignalHistory,
-  type SignalHistory,
-} from '../log/signal-history.ts';
+import { getSignalFlow, getSignalOwner, toSignalHistory, type SignalHistory } from '../log/signal-history.ts';
 import { listOverlapping, overlapsAny, totalNs, uniteSpans } from '../time-spans.ts';
 import { getLongestBacklogNs, listBacklogs, selectComputations } from './missed-computation.ts';
 import { getSignalTiming, withHistories, type Flow } from './signal-log.ts';
@@ -143,7 +137,7 @@ function mapHistory(
 ): SignalHistory {
   const changes = unique([...history.fromNs, ...timesNs])
     .sort((a, b) => a - b)
-    .map((atNs) => ({ atNs, value: map(history.values[findLastChangeIndex(history.fromNs, atNs)] ?? null, atNs) }))
+    .map((atNs) => ({ atNs, value: map(history.values[findLastIndexAtOrBefore(history.fromNs, atNs)] ?? null, atNs) }))
     .filter(({ value }, i, all) => value !== all[i - 1]?.value);
   return { ...history, fromNs: changes.map(({ atNs }) => atNs), values: changes.map(({ value }) => value) };
 }

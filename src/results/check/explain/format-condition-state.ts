@@ -18,3 +18,9 @@ export function formatConditionState(condition: ConditionState): string {
   const values = signals.length === 0 ? '' : ` (${signals.join(', ')})`;
   return `${condition.text} is ${state}${values}${reasons}`;
 }
+
+/** Formats the conditions that are not true. Returns '' if there is none. */
+export function formatUnmetConditions(conditions: readonly ConditionState[]): string {
+  const unmet = conditions.filter(({ value }) => value !== true);
+  return unmet.map(formatConditionState).join('; ');
+}

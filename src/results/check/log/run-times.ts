@@ -4,10 +4,10 @@ import type { PlannedStep } from '../../../experiment/plan/plan.ts';
 import type { RunEvent } from '../../../model/events/events.ts';
 import type { RunFile } from '../../../experiment/run-file/run-file.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
-import { formatConditionState } from '../explain/format-condition-state.ts';
 import { uniteSpans } from '../time-spans.ts';
 import type { UnloggedEnd } from '../validity/unlogged-end.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
+import { formatUnmetConditions } from '../explain/format-condition-state.ts';
 
 /** The actual times of a step, in ns since ready. */
 export interface StepTimes {
@@ -186,8 +186,8 @@ function closeActivePeriod(step: MutableStepTimes, toNs: number): void {
 function findSkippedSteps(events: readonly RunEvent[]): ReadonlyMap<string, string> {
   return new Map(
     selectEvents(events, 'skipped').map((event) => {
-      const unmet = (event.conditions ?? []).filter((condition) => condition.value !== true);
-      const suffix = unmet.length === 0 ? '' : `; when the wait ended: ${unmet.map(formatConditionState).join('; ')}`;
+      const unmet = formatUnmetConditions(event.conditions ?? []);
+      const suffix = unmet === '' ? '' : `; when the wait ended: ${unmet}`;
       return [event.step, `${event.reason}${suffix}`];
     }),
   );

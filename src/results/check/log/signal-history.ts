@@ -1,6 +1,6 @@
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { getOrCreate } from '../../../base/collections/maps.ts';
-import { partitionPoint } from '../../../base/collections/partition-point.ts';
+import { findLastIndexAtOrBefore, partitionPoint } from '../../../base/collections/partition-point.ts';
 import { formatRequestFailure } from '../../../plugins/probe/requests/failure.ts';
 import type { RunEvent, SignalDeclared } from '../../../model/events/events.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
@@ -123,7 +123,7 @@ export function withoutAbsences(events: readonly RunEvent[]): readonly RunEvent[
 /** Returns the value at a given time. At the exact time of a change, returns the new value. */
 export function getSignalValueAt<T>(history: ValueHistory<T> | undefined, atNs: number): T | null {
   if (history === undefined) return null;
-  const index = findLastChangeIndex(history.fromNs, atNs);
+  const index = findLastIndexAtOrBefore(history.fromNs, atNs);
   return index < 0 ? null : (history.values[index] ?? null);
 }
 
@@ -144,7 +144,7 @@ export function listLoggedValues<T>(
 /** Like `listLoggedValues`, but returns two lists, which is much faster for a long history. */
 function sliceHistory<T>(history: ValueHistory<T> | undefined, { fromNs, toNs }: TimeSpan): ValueHistory<T | null> {
   const { fromNs: times = [], values = [] } = history ?? {};
-  const first = findLastChangeIndex(times, fromNs);
+  const first = findLastIndexAtOrBefore(times, fromNs);
   const end = Math.max(
     first + 1,
     partitionPoint(times, (ns) => ns >= toNs),
@@ -188,11 +188,6 @@ export function formatUnknownSignals(
     return hasProblem ? `${path} (the last request of ${source} ${formatRequestFailure({ problem })})` : path;
   });
   return formatList(texts);
-}
-
-/** Returns the index of the last change at or before `atNs`, or -1 if there is none. */
-export function findLastChangeIndex(fromNs: readonly number[], atNs: number): number {
-  return partitionPoint(fromNs, (stepNs) => stepNs > atNs) - 1;
 }
 
 function setValueFrom(history: MutableSignalHistory, fromNs: number, value: ReportedValue): void {

@@ -1,4 +1,4 @@
-import { findLastChangeIndex, getSignalValueAt, type SignalHistory } from '../../check/log/signal-history.ts';
+import { getSignalValueAt, type SignalHistory } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
 import { selectEvents } from '../../../model/events/select-events.ts';
@@ -8,6 +8,7 @@ import { findPreviousSampleNs } from '../sections/sample-times.ts';
 import type { ChainSource } from './chain-source.ts';
 import { findLostFrames } from './lost-frames.ts';
 import type { RoutingProtocol } from '../../../model/events/routing-protocols.ts';
+import { findLastIndexAtOrBefore } from '../../../base/collections/partition-point.ts';
 
 /**
  * Creates the API through which an observer or probe plug-in looks up signal changes and lost frames in a time span.
@@ -83,8 +84,8 @@ interface KnownChange extends Pick<SignalChange, 'from' | 'to'> {
 
 /** Yields the changes between known values. Returning from unknown to the same value is not a change. */
 function* iterateKnownChanges({ fromNs, values }: SignalHistory, span: TimeSpan): Generator<KnownChange> {
-  const lastIndex = findLastChangeIndex(fromNs, span.toNs);
-  for (let i = findLastChangeIndex(fromNs, span.fromNs - 1) + 1; i <= lastIndex; i++) {
+  const lastIndex = findLastIndexAtOrBefore(fromNs, span.toNs);
+  for (let i = findLastIndexAtOrBefore(fromNs, span.fromNs - 1) + 1; i <= lastIndex; i++) {
     const previousIndex = values[i - 1] === null ? i - 2 : i - 1;
     const [from = null, to = null] = [values[previousIndex], values[i]];
     if (from === null || to === null || from === to) continue;

@@ -3,8 +3,9 @@ import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { PlannedCheck } from '../../../experiment/plan/plan.ts';
 import { evaluate } from '../../../input/scenario/expression/evaluate.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
+import { findLastIndexAtOrBefore } from '../../../base/collections/partition-point.ts';
 import type { CheckContext } from '../../check/check-context.ts';
-import { findLastChangeIndex, getSignalValueAt, type SignalHistory } from '../../check/log/signal-history.ts';
+import { getSignalValueAt, type SignalHistory } from '../../check/log/signal-history.ts';
 import { resolveBoundary } from '../../check/windows.ts';
 
 /**
@@ -20,7 +21,7 @@ export function findOnsetNs(
 ): number {
   const changedNs =
     (planned?.form === 'that' ? findBreakingChangeNs(violation, blamedSignals, planned, context) : undefined) ??
-    maxOf(blamedSignals.map(({ fromNs }) => fromNs[findLastChangeIndex(fromNs, violation.fromNs)] ?? 0));
+    maxOf(blamedSignals.map(({ fromNs }) => fromNs[findLastIndexAtOrBefore(fromNs, violation.fromNs)] ?? 0));
   return changedNs > 0 ? changedNs : violation.fromNs;
 }
 

@@ -24,8 +24,7 @@ export const CHART_STYLE: string = `
 .curve-chart .paper{fill:var(--chart-paper)}
 .curve-chart text{fill:var(--chart-ink)}
 .curve-chart .grid-line{stroke:var(--chart-grid)}
-.curve-chart .mean-line,.curve-chart .error-bar,.curve-chart .model-line{fill:none;stroke:currentColor;stroke-width:1.5}
-.curve-chart .model-line{stroke-dasharray:5 4}
+.curve-chart .mean-line,.curve-chart .error-bar{fill:none;stroke:currentColor;stroke-width:1.5}
 .curve-chart .mean-marker{fill:currentColor;stroke:currentColor;stroke-width:1.2}
 .curve-chart .mean-marker.incomplete{fill:var(--chart-paper)}
 ${renderColorRules(LIGHT_COLORS)}

@@ -13,8 +13,6 @@ export interface CurveChart {
   /** The name and unit of the measure. */
   readonly yTitle: string;
   readonly series: readonly CurveSeries[];
-  /** Predictions for each value of the parameter. They are drawn as dashed lines. */
-  readonly models?: readonly { readonly label: string; readonly values: readonly number[] }[];
 }
 
 const WIDTH = 460;
@@ -44,13 +42,10 @@ interface ChartPart {
 
 /** Draws means with error bars. If there are more series than markers, it draws several charts with the same axes. */
 export function renderCharts(chart: CurveChart): readonly string[] {
-  const { layout, series, models = [] } = chart;
+  const { layout, series } = chart;
   const plotted = series.flatMap(({ estimates }) => estimates.flatMap((each) => [each?.mean, each?.low, each?.high]));
   const xScale = chooseXScale(layout.numbers, layout.values.length);
-  const yScale = chooseYScale([
-    ...plotted.filter((value) => typeof value === 'number'),
-    ...models.flatMap(({ values }) => values),
-  ]);
+  const yScale = chooseYScale(plotted.filter((value) => typeof value === 'number'));
   const frame: Frame = {
     xScale,
     yScale,
@@ -64,30 +59,21 @@ export function renderCharts(chart: CurveChart): readonly string[] {
 }
 
 function renderChart(chart: CurveChart, frame: Frame): string {
-  const { layout, yTitle, series, models = [] } = chart;
+  const { layout, yTitle, series } = chart;
   const xAxis = renderXAxis(layout, frame);
   const legend = renderLegend(chart, xAxis.bottom + LINE_HEIGHT + 4);
   const height = Math.ceil(legend.bottom + 12);
   const labels = series.map(({ label }) => label).filter((label) => label !== '');
   const description = `${yTitle} against ${layout.parameter}${labels.length === 0 ? '' : `, for ${labels.join('; ')}`}`;
-  const modelLines = models.map(
-    ({ values }, i) => `<path class="model-line ${getModelClass(i)}" d="${buildLinePath(values, frame.xs, frame)}"/>`,
-  );
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" class="curve-chart" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${escape(description)}">`,
     `<rect class="paper" width="${WIDTH}" height="${height}"/>`,
     renderYAxis(yTitle, frame),
     xAxis.svg,
-    ...modelLines,
     ...series.map((_, i) => renderSeries(chart, i, frame)),
     legend.svg,
     '</svg>',
   ].join('\n');
-}
-
-/** Models take their colors from the end of the list, so that they differ from the series. */
-function getModelClass(index: number): string {
-  return `series-${MARKER_PATHS.length - 1 - (index % MARKER_PATHS.length)}`;
 }
 
 function renderYAxis(title: string, { yScale, toY }: Frame): string {
@@ -177,15 +163,10 @@ function renderMarker(index: number, x: number, y: number, isIncomplete = false)
   return `<path class="mean-marker${isIncomplete ? ' incomplete' : ''}" transform="${transform}" d="${MARKER_PATHS[index] ?? ''}"/>`;
 }
 
-function renderLegend({ series, models = [] }: CurveChart, top: number): ChartPart {
-  const entries = [
-    ...series.map(({ label }, i) => ({ label, className: `series-${i}`, symbol: renderMarker(i, 9, -4) })),
-    ...models.map(({ label }, i) => ({
-      label,
-      className: getModelClass(i),
-      symbol: '<path class="model-line" d="M0-4h15"/>',
-    })),
-  ].filter(({ label }) => label !== '');
+function renderLegend({ series }: CurveChart, top: number): ChartPart {
+  const entries = series
+    .map(({ label }, i) => ({ label, className: `series-${i}`, symbol: renderMarker(i, 9, -4) }))
+    .filter(({ label }) => label !== '');
   let [x, y, bottom] = [12, top, top - LINE_HEIGHT];
   const items = entries.map(({ label, className, symbol }) => {
     const characters = Array.from(shorten(label, MAX_LEGEND_LINES * MAX_LINE_CHARACTERS));

@@ -1,9 +1,4 @@
-import {
-  findLastChangeIndex,
-  getSignalOwner,
-  type SignalHistories,
-  type SignalHistory,
-} from '../../check/log/signal-history.ts';
+import { getSignalOwner, type SignalHistories, type SignalHistory } from '../../check/log/signal-history.ts';
 import { roundToThousandths } from '../../../base/collections/rounding.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import { formatDecimal } from '../../../base/text/format.ts';
@@ -17,6 +12,7 @@ import type { PagePlot, PageSeries } from './page-data.ts';
 import { getDelayIntervals, getFlowLossIntervals, getLossIntervals } from './probe-intervals.ts';
 import { createRowLabeler } from './row-labels.ts';
 import type { ProbeSecond } from '../../../model/events/wire-events.ts';
+import { findLastIndexAtOrBefore } from '../../../base/collections/partition-point.ts';
 
 /** A longer series is downsampled to the mean, minimum and maximum of adjacent points. */
 const MAX_POINTS = 2400;
@@ -122,7 +118,7 @@ function buildOtherPlots(source: PlotSource, probes: ReadonlySet<string>): PageP
 
 function buildHistorySeries(history: SignalHistory, { fromNs, toNs }: TimeSpan): PageSeries {
   const { factor } = getSignalDisplayUnit(history);
-  const first = Math.max(0, findLastChangeIndex(history.fromNs, fromNs));
+  const first = Math.max(0, findLastIndexAtOrBefore(history.fromNs, fromNs));
   const shown = history.fromNs.slice(first).filter((at) => at <= toNs);
   return {
     name: history.name,

@@ -1,7 +1,8 @@
 import { maxOf, minOf, sumBy } from '../../../base/collections/lists.ts';
-import { findLastChangeIndex, listLoggedValues, type SignalHistory } from '../../check/log/signal-history.ts';
+import { listLoggedValues, type SignalHistory } from '../../check/log/signal-history.ts';
 import type { TimeSpan } from '../../../base/collections/time-span.ts';
 import type { ProbeSecond } from '../../../model/events/wire-events.ts';
+import { findLastIndexAtOrBefore } from '../../../base/collections/partition-point.ts';
 
 /** A one-second bucket of probe results, or a part of it if the bucket is split where a fault starts or ends. */
 interface ProbeInterval<T> extends TimeSpan {
@@ -57,7 +58,7 @@ export function getFlowLossIntervals(
  */
 function getLostPacketTimes({ fromNs, values }: SignalHistory, span: TimeSpan, intervalNs: number): readonly number[] {
   const lostTimesNs: number[] = [];
-  for (let i = Math.max(0, findLastChangeIndex(fromNs, span.fromNs)); i < fromNs.length; i += 1) {
+  for (let i = Math.max(0, findLastIndexAtOrBefore(fromNs, span.fromNs)); i < fromNs.length; i += 1) {
     const [from = 0, to = span.toNs] = [fromNs[i], fromNs[i + 1]];
     if (from >= span.toNs) break;
     if (values[i] !== false) continue;

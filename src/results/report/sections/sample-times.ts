@@ -1,7 +1,7 @@
 import { isTotal } from '../../../model/signal/signal-timing.ts';
+import { findLastIndexAtOrBefore } from '../../../base/collections/partition-point.ts';
 import { REACTION_NS } from '../../check/bounds/assumptions.ts';
 import { getSignalTiming, listPolls, type SignalLog } from '../../check/bounds/signal-log.ts';
-import { findLastChangeIndex } from '../../check/log/signal-history.ts';
 import { toMs, withChangePeriod } from '../format-values.ts';
 
 /**
@@ -12,7 +12,7 @@ export function findPreviousSampleNs(signal: string, atNs: number, log: SignalLo
   const { fromNs = [], declared } = log.histories.get(signal) ?? {};
   if ((declared?.resolutionNs ?? 0) <= REACTION_NS) return undefined;
   const { resolutionNs, probe, average, kind } = getSignalTiming(signal, log);
-  const index = findLastChangeIndex(fromNs, atNs);
+  const index = findLastIndexAtOrBefore(fromNs, atNs);
   if (probe !== undefined || average !== undefined || isTotal(kind) || index < 1 || fromNs[index] !== atNs) {
     return undefined;
   }

@@ -4,6 +4,7 @@ import { escapeMarkupAndQuotes as escape } from '../../../results/report/escape-
 import { pointOnLink } from '../../../results/report/html/layout/bends.ts';
 import { layoutLab } from '../../../results/report/html/layout/layout-lab.ts';
 import { formatMs } from '../../../results/report/format-values.ts';
+import { truncate } from '../../../base/text/cut-at-word.ts';
 import { findWorstFailure, getTemporaryMs, type AuditedFailure } from './review-report.ts';
 
 /** The classes of the diagram, with their meaning. */
@@ -70,7 +71,7 @@ export function drawAuditDiagram(topology: Topology, failures: readonly AuditedF
     return renderElement(`link ${id}`, (label) =>
       isLarge
         ? path
-        : `${path}${renderText('time', middle.x, middle.y - 2, shorten(id))}${renderText('time', middle.x, middle.y + 11, label)}`,
+        : `${path}${renderText('time', middle.x, middle.y - 2, truncate(id, MAX_NAME_CHARACTERS))}${renderText('time', middle.x, middle.y + 11, label)}`,
     );
   });
   const nodes = topology.nodes.map(({ name }, i) => {
@@ -80,7 +81,7 @@ export function drawAuditDiagram(topology: Topology, failures: readonly AuditedF
     return renderElement(`node ${name}`, (label) =>
       isLarge
         ? card
-        : `${card}${renderText('name', x, label === '' ? y + 4 : y - 2, shorten(name))}${renderText('', x, y + 13, label)}`,
+        : `${card}${renderText('name', x, label === '' ? y + 4 : y - 2, truncate(name, MAX_NAME_CHARACTERS))}${renderText('', x, y + 13, label)}`,
     );
   });
   const legend = Object.entries(LEVELS).map(
@@ -92,10 +93,6 @@ export function drawAuditDiagram(topology: Topology, failures: readonly AuditedF
 <figcaption><ul>${legend.join('')}</ul></figcaption>
 </figure>`;
   return { type: 'figure', html, style: STYLE };
-}
-
-function shorten(name: string): string {
-  return name.length > MAX_NAME_CHARACTERS ? `${name.slice(0, MAX_NAME_CHARACTERS - 1)}…` : name;
 }
 
 function renderText(className: string, x: number, y: number, text: string): string {

@@ -1,6 +1,7 @@
 import { sumBy, unique } from '../../../base/collections/lists.ts';
 import { formatList } from '../../../base/text/format.ts';
 import { formatMs } from '../../../results/report/format-values.ts';
+import { roundToThousandths } from '../../../base/collections/rounding.ts';
 import { listStoppedNodes } from '../lab/failures.ts';
 import { isJudged, type Indicator } from '../lab/indicators.ts';
 import type { Review, ReviewSetup } from '../review.ts';
@@ -20,7 +21,7 @@ import { NOT_RESTORED } from '../sampling/lab-experiment.ts';
 import { getOutageKey, getViolatedMs } from '../sampling/sample.ts';
 import type { ScheduledCase } from '../sampling/scheduled-case.ts';
 import type { SaveScenario } from './build-differences.ts';
-import { roundValue, toReportedValue, type AuditedFailure, type ReviewFindings } from './review-report.ts';
+import { toReportedValue, type AuditedFailure, type ReviewFindings } from './review-report.ts';
 import { describeCase, describeDuration, formatOutage, measureOverrunMs } from './sentences.ts';
 
 /** Unless `--max-outage` is exceeded, the scenario of a finding allows this share of its outage, so that it fails. */
@@ -206,9 +207,9 @@ function toAuditedFailure(assessment: Assessment, number: number, review: Review
     severity,
     sentence,
     outage: toReportedValue(getOutageMs(assessment)),
-    ...(failover && { failoverMs: roundValue(failover.value) }),
-    ...(repair && { repairMs: roundValue(repair.value) }),
-    ...(hitRatio !== undefined && { hitRatio: roundValue(hitRatio) }),
+    ...(failover && { failoverMs: roundToThousandths(failover.value) }),
+    ...(repair && { repairMs: roundToThousandths(repair.value) }),
+    ...(hitRatio !== undefined && { hitRatio: roundToThousandths(hitRatio) }),
     ...(betweenRouters && { routerSentence: `${describeReading(betweenRouters, assessment, review)}.` }),
     affectedCount: countAffected(assessment),
     scenarioFile: isSaved ? saveScenario(worst) : null,

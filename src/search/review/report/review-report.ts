@@ -1,3 +1,4 @@
+import { roundToThousandths } from '../../../base/collections/rounding.ts';
 import type { FailureKind } from '../lab/failures.ts';
 import { SEVERITIES, type AuditSeverity } from '../sampling/assess-failures.ts';
 import type { RelativeSpan } from '../sampling/sample.ts';
@@ -120,11 +121,7 @@ export interface AuditedFailure {
 }
 
 export function toReportedValue(value: number): ReportedValue {
-  return value === Infinity ? 'permanent' : roundValue(value);
-}
-
-export function roundValue(value: number): number {
-  return Math.round(value * 1000) / 1000;
+  return value === Infinity ? 'permanent' : roundToThousandths(value);
 }
 
 /** Selects the failure that stands for several failures of one link or node. */

@@ -20,7 +20,7 @@ const cases: readonly (readonly [RunEventBody, string | undefined])[] = [
         { text: 'ping.ok', value: true, signals: { 'ping.ok': true } },
       ],
     },
-    'never ready: gw.masters == 1 (gw.masters = 2)',
+    'never ready: gw.masters == 1 is false (gw.masters = 2)',
   ],
   [
     { type: 'service-exited', node: 'fw-a', service: 'keepalived', code: 1, signal: null },

@@ -1,6 +1,6 @@
 import { computed, type ReadonlySignal } from '@preact/signals';
 import { getOwn, increment } from '../../../../../base/collections/maps.ts';
-import { partitionPoint } from '../../../../../base/collections/partition-point.ts';
+import { findLastIndexAtOrBefore } from '../../../../../base/collections/partition-point.ts';
 import type { OverlayState, OverlayStateTable, PageOverlay, PageSteps } from '../../network/network-data.ts';
 import { data, readoutMs } from '../state/state.ts';
 import { MIXED_VALUE } from '../../page-data.ts';
@@ -109,8 +109,3 @@ export const activeStates: ReadonlySignal<readonly ActiveOverlayState[]> = compu
       (holderCounts.get(getRole(state)) ?? 0) > 1,
   }));
 });
-
-/** Returns the index of the last time at or before `ms`, or -1 if there is none. */
-export function findLastIndexAtOrBefore(sorted: readonly number[], ms: number): number {
-  return partitionPoint(sorted, (each) => each > ms) - 1;
-}

@@ -1,5 +1,6 @@
 import { signal, type Signal } from '@preact/signals';
-import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
+import { findLastIndexAtOrBefore } from '../../../../../base/collections/partition-point.ts';
+import { changeTimesMs, diagramTime } from './network-state.ts';
 import { clamp } from '../state/scale.ts';
 import { prefersReducedMotion, cursorMs, visibleSpan } from '../state/state.ts';
 

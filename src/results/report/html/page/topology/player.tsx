@@ -1,5 +1,6 @@
+import { findLastIndexAtOrBefore } from '../../../../../base/collections/partition-point.ts';
 import { isPlaying, playbackSpeed, PLAYBACK_SPEEDS, stepToChange, togglePlay, type PlaybackSpeed } from './playback.ts';
-import { changeTimesMs, findLastIndexAtOrBefore, diagramTime } from './network-state.ts';
+import { changeTimesMs, diagramTime } from './network-state.ts';
 
 /**
  * Shows the buttons that replay the run in the topology diagram or step through its changes. While they have the focus,
