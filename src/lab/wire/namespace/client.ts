@@ -4,18 +4,8 @@ import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { openEventFd, signalEventFd } from '../../../base/linux/syscall/epoll.ts';
 import { libc } from '../../../base/linux/syscall/libc.ts';
 import { startWorker } from '../../../base/linux/process/start-worker.ts';
-import type {
-  StreamSpec,
-  LinkNamespace,
-  QdiscSupport,
-  ScheduledBoundary,
-  LinkNamespaceOptions,
-  LinkNamespaceReport,
-  WatchedLogs,
-  WireSpec,
-} from '../link-namespace.ts';
-import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './protocol.ts';
-import type { DesiredEffect } from '../../../model/desired-state/desired-effect.ts';
+import type { LinkNamespace, QdiscSupport, LinkNamespaceOptions, LinkNamespaceReport } from '../link-namespace.ts';
+import type { CallMethod, LinkWorkerCommand, LinkWorkerData, LinkWorkerMessage, OneWayMethod } from './protocol.ts';
 
 /**
  * Starts the worker in the calling thread's network namespace, which a new thread inherits. Call it before the first
@@ -40,8 +30,6 @@ export async function preloadLinkWorker(): Promise<void> {
 function createWorker(): Worker {
   return startWorker('./worker', import.meta.url, {});
 }
-
-type WithoutCallId<C> = C extends LinkWorkerCall ? Omit<C, 'callId'> : never;
 
 /** Implements `LinkNamespace` on the main thread by sending commands to the worker thread. */
 class LinkNamespaceClient implements LinkNamespace {
@@ -86,73 +74,24 @@ class LinkNamespaceClient implements LinkNamespace {
     return seconds * 1e9 + ns - this.#originNs;
   }
 
-  watchNode(node: string, netnsFd: number): Promise<void> {
-    return this.#call({ type: 'watch-node', node, netnsFd });
-  }
+  readonly watchNode = this.#defineCall('watchNode');
+  readonly addWires = this.#defineCall('addWires');
+  readonly replaceInterfaces = this.#defineCall('replaceInterfaces');
+  readonly watchRoutes = this.#defineCall('watchRoutes');
+  readonly drainNetlink = this.#defineCall('drainNetlink');
+  readonly flush = this.#defineCall('flush');
 
-  addWires(wires: readonly WireSpec[]): Promise<void> {
-    return this.#call({ type: 'add-wires', wires });
-  }
-
-  replaceInterfaces(node: string, netnsFd: number): Promise<void> {
-    return this.#call({ type: 'replace-interfaces', node, netnsFd });
-  }
-
-  setNodeAlive(node: string, alive: boolean): void {
-    this.#send({ type: 'set-node-alive', node, alive });
-  }
-
-  schedule(boundary: ScheduledBoundary): void {
-    this.#send({ type: 'schedule', boundary });
-  }
-
-  replaceBoundaries(boundaries: readonly ScheduledBoundary[]): void {
-    this.#send({ type: 'replace-boundaries', boundaries });
-  }
-
-  warmUp(effects: readonly DesiredEffect[]): void {
-    this.#send({ type: 'warm-up', effects });
-  }
-
-  startStream(stream: StreamSpec): void {
-    this.#send({ type: 'start-stream', stream });
-  }
-
-  sendExtraPacket(id: string): void {
-    this.#send({ type: 'send-extra-packet', id });
-  }
-
-  stopStream(id: string): void {
-    this.#send({ type: 'stop-stream', id });
-  }
-
-  watchTraffic(everyNs: number): void {
-    this.#send({ type: 'watch-traffic', everyNs });
-  }
-
-  watchRoutes(scope: 'all' | 'announced' = 'all'): Promise<void> {
-    return this.#call({ type: 'watch-routes', pollsSettings: scope === 'all' });
-  }
-
-  watchLogs(logs: WatchedLogs): void {
-    this.#send({ type: 'watch-logs', ...logs });
-  }
-
-  watchNetlink(id: string, fd: number): void {
-    this.#send({ type: 'watch-netlink', id, fd });
-  }
-
-  drainNetlink(fd: number): Promise<void> {
-    return this.#call({ type: 'drain-netlink', fd });
-  }
-
-  closeNetlink(fd: number): void {
-    this.#send({ type: 'close-netlink', fd });
-  }
-
-  flush(isLast: boolean = false): Promise<void> {
-    return this.#call({ type: 'flush', isLast });
-  }
+  readonly setNodeAlive = this.#defineOneWay('setNodeAlive');
+  readonly schedule = this.#defineOneWay('schedule');
+  readonly replaceBoundaries = this.#defineOneWay('replaceBoundaries');
+  readonly warmUp = this.#defineOneWay('warmUp');
+  readonly startStream = this.#defineOneWay('startStream');
+  readonly sendExtraPacket = this.#defineOneWay('sendExtraPacket');
+  readonly stopStream = this.#defineOneWay('stopStream');
+  readonly watchTraffic = this.#defineOneWay('watchTraffic');
+  readonly watchLogs = this.#defineOneWay('watchLogs');
+  readonly watchNetlink = this.#defineOneWay('watchNetlink');
+  readonly closeNetlink = this.#defineOneWay('closeNetlink');
 
   onReport(listener: (reports: readonly LinkNamespaceReport[]) => void): void {
     this.#listeners.push(listener);
@@ -161,7 +100,7 @@ class LinkNamespaceClient implements LinkNamespace {
   async close(): Promise<void> {
     if (this.#closed) return;
     const exited = new Promise((resolve) => this.#worker.once('exit', resolve));
-    const replied = this.#call({ type: 'close' });
+    const replied = this.#call('close', []);
     this.#closed = true;
     await replied;
     await exited;
@@ -176,12 +115,20 @@ class LinkNamespaceClient implements LinkNamespace {
     signalEventFd(this.#eventFd);
   };
 
-  #call(command: WithoutCallId<LinkWorkerCommand>): Promise<void> {
+  #defineCall<Name extends CallMethod>(method: Name): (...args: Parameters<LinkNamespace[Name]>) => Promise<void> {
+    return (...args) => this.#call(method, args);
+  }
+
+  #defineOneWay<Name extends OneWayMethod>(method: Name): (...args: Parameters<LinkNamespace[Name]>) => void {
+    return (...args) => this.#send({ method, args });
+  }
+
+  #call(method: CallMethod, args: readonly unknown[]): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const callId = ++this.#lastCallId;
     const call = Promise.withResolvers<void>();
     this.#pendingCalls.set(callId, call);
-    this.#send({ ...command, callId });
+    this.#send({ method, args, callId });
     return call.promise;
   }
 

@@ -1,8 +1,8 @@
 import type { Epoll } from '../../../base/linux/syscall/epoll.ts';
 import { isDirectWire } from '../links/wire.ts';
 import type { LinkNamespaceComponents } from './components.ts';
-import type { ReportSink, WireSpec } from '../link-namespace.ts';
-import type { LinkWorkerCall, LinkWorkerCommand, LinkWorkerMessage } from './protocol.ts';
+import type { LinkNamespace, ReportSink } from '../link-namespace.ts';
+import type { CallMethod, LinkWorkerCommand, LinkWorkerMessage, OneWayMethod } from './protocol.ts';
 
 /**
  * When the list of step boundaries is replaced, the rules and delay tables for this many of them are prepared in
@@ -20,138 +20,105 @@ export interface LinkCommandContext {
   readonly close: () => void;
 }
 
-/** Executes the main thread's commands in the worker. */
-export class LinkCommandHandler {
-  readonly #context: LinkCommandContext;
+/** Each handler calls `done` when its work is complete, which may be after it has returned. */
+type CallHandlers = {
+  readonly [Name in CallMethod]: (done: (failure?: string) => void, ...args: Parameters<LinkNamespace[Name]>) => void;
+};
 
-  constructor(context: LinkCommandContext) {
-    this.#context = context;
-  }
-
-  /**
-   * Executes a command. If it fails, a command that expects a reply gets a 'failed' reply, and any other command
-   * throws.
-   */
-  handle(command: LinkWorkerCommand): void {
+/**
+ * Returns the function that executes the main thread's commands in the worker. If a command fails, one that expects a
+ * reply gets a 'failed' reply, and any other command throws.
+ */
+export function createCommandHandler(context: LinkCommandContext): (command: LinkWorkerCommand) => void {
+  const { post } = context;
+  const oneWayHandlers = createOneWayHandlers(context);
+  const callHandlers = createCallHandlers(context);
+  return (command) => {
     if (!('callId' in command)) {
-      this.#handleOneWay(command);
+      Reflect.apply(oneWayHandlers[command.method], undefined, command.args);
       return;
     }
-    try {
-      this.#handleCall(command);
-    } catch (error) {
-      const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
-      this.#context.post({ type: 'failed', callId: command.callId, message, stack });
-    }
-  }
-
-  #handleOneWay(command: Exclude<LinkWorkerCommand, LinkWorkerCall>): void {
-    const { components, now, report } = this.#context;
-    switch (command.type) {
-      case 'set-node-alive':
-        if (!command.alive) components.applier.saveDrops(command.node, isDirectWire);
-        components.network.setNodeAlive(command.node, command.alive);
-        components.wires.onNodeAliveChanged(command.node);
-        return;
-      case 'schedule':
-        components.applier.warmUp(command.boundary.effects);
-        components.boundaries.add(command.boundary);
-        return;
-      case 'replace-boundaries':
-        components.boundaries.replace(command.boundaries, now());
-        for (const { effects } of components.boundaries.peek(PRECOMPUTED_BOUNDARIES))
-          components.applier.warmUp(effects);
-        return;
-      case 'warm-up':
-        components.applier.warmUp(command.effects);
-        return;
-      case 'start-stream':
-        components.streams.start(command.stream, now());
-        return;
-      case 'watch-traffic':
-        components.traffic.watch(command.everyNs, now());
-        return;
-      case 'watch-logs':
-        components.logTimes.start(command);
-        return;
-      case 'watch-netlink':
-        components.subscriptions.add(command.id, command.fd);
-        return;
-      case 'close-netlink':
-        components.subscriptions.remove(command.fd);
-        return;
-      case 'send-extra-packet':
-        components.streams.sendExtra(command.id);
-        return;
-      case 'stop-stream':
-        components.streams.stop(command.id, now(), report);
-        return;
-      default:
-        command satisfies never;
-    }
-  }
-
-  #handleCall(command: LinkWorkerCall): void {
-    const { components, post, close } = this.#context;
-    const { callId } = command;
+    const { method, args, callId } = command;
     const done = (failure?: string): void => {
       if (failure === undefined) post({ type: 'returned', callId });
       else post({ type: 'failed', callId, message: failure, stack: '' });
     };
-    switch (command.type) {
-      case 'watch-node':
-        components.network.watch(command.node, command.netnsFd, done);
-        components.wires.onNodeWatched(command.node);
-        return;
-      case 'add-wires':
-        this.#addWires(command.wires, done);
-        return;
-      case 'replace-interfaces':
-        components.network.drain();
-        components.applier.saveDrops(command.node);
-        components.capture.forgetNode(command.node, this.#context.now(), this.#context.report);
-        components.wires.replaceEnds(command.node, command.netnsFd, () => components.network.drain());
-        done();
-        return;
-      case 'watch-routes':
-        components.network.watchRoutes(this.#context.epoll, command.pollsSettings);
-        done();
-        return;
-      case 'drain-netlink':
-        components.subscriptions.drain(command.fd);
-        done();
-        return;
-      case 'flush':
-        if (command.isLast) components.streams.usesLongChains = false;
-        components.network.drain();
-        components.capture.drain(this.#context.now(), this.#context.report);
-        if (command.isLast) this.#reportUncapturedFrames();
-        done();
-        return;
-      case 'close':
-        close();
-        done();
-        return;
-      default:
-        command satisfies never;
+    try {
+      Reflect.apply(callHandlers[method], undefined, [done, ...args]);
+    } catch (error) {
+      const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
+      post({ type: 'failed', callId, message, stack });
     }
-  }
+  };
+}
 
-  #reportUncapturedFrames(): void {
-    const { components, now, report } = this.#context;
-    const lost = components.applier.bypasses.countUncaptured();
-    if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: 0, tNs: now() });
-  }
+function createOneWayHandlers({ components, now, report }: LinkCommandContext): Pick<LinkNamespace, OneWayMethod> {
+  const { applier, boundaries, logTimes, network, streams, subscriptions, traffic, wires } = components;
+  return {
+    setNodeAlive(node, alive) {
+      if (!alive) applier.saveDrops(node, isDirectWire);
+      network.setNodeAlive(node, alive);
+      wires.onNodeAliveChanged(node);
+    },
+    schedule(boundary) {
+      applier.warmUp(boundary.effects);
+      boundaries.add(boundary);
+    },
+    replaceBoundaries(pending) {
+      boundaries.replace(pending, now());
+      for (const { effects } of boundaries.peek(PRECOMPUTED_BOUNDARIES)) applier.warmUp(effects);
+    },
+    warmUp: (effects) => applier.warmUp(effects),
+    startStream: (stream) => streams.start(stream, now()),
+    sendExtraPacket: (id) => streams.sendExtra(id),
+    stopStream: (id) => streams.stop(id, now(), report),
+    watchTraffic: (everyNs) => traffic.watch(everyNs, now()),
+    watchLogs: (logs) => logTimes.start(logs),
+    watchNetlink: (id, fd) => subscriptions.add(id, fd),
+    closeNetlink: (fd) => subscriptions.remove(fd),
+  };
+}
 
-  #addWires(specs: readonly WireSpec[], done: (failure?: string) => void): void {
-    const { components, now } = this.#context;
-    const { network, wires, carrierWait } = components;
-    for (const end of specs.flatMap(({ a, b }) => [a, b])) network.ensureWatched(end.node, end.netnsFd);
-    // Process earlier events first, such as the deletion of a wire end.
-    network.drain();
-    const added = wires.add(specs, () => {
+function createCallHandlers({ components, epoll, now, report, close }: LinkCommandContext): CallHandlers {
+  const { applier, capture, carrierWait, network, streams, subscriptions, wires } = components;
+  return {
+    watchNode(done, node, netnsFd) {
+      network.watch(node, netnsFd, done);
+      wires.onNodeWatched(node);
+    },
+    addWires(done, specs) {
+      for (const end of specs.flatMap(({ a, b }) => [a, b])) network.ensureWatched(end.node, end.netnsFd);
+      // Process earlier events first, such as the deletion of a wire end.
       network.drain();
-    });
-    carrierWait.add(added, now(), done);
-  }
+      const added = wires.add(specs, () => network.drain());
+      carrierWait.add(added, now(), done);
+    },
+    replaceInterfaces(done, node, netnsFd) {
+      network.drain();
+      applier.saveDrops(node);
+      capture.forgetNode(node, now(), report);
+      wires.replaceEnds(node, netnsFd, () => network.drain());
+      done();
+    },
+    watchRoutes(done, scope = 'all') {
+      network.watchRoutes(epoll, scope === 'all');
+      done();
+    },
+    drainNetlink(done, fd) {
+      subscriptions.drain(fd);
+      done();
+    },
+    flush(done, isLast = false) {
+      if (isLast) streams.usesLongChains = false;
+      network.drain();
+      capture.drain(now(), report);
+      const lost = isLast ? applier.bypasses.countUncaptured() : 0;
+      if (lost > 0) report({ type: 'gap', source: 'capture', lost, sinceNs: 0, tNs: now() });
+      done();
+    },
+    close(done) {
+      close();
+      done();
+    },
+  };
 }

@@ -4,11 +4,11 @@ import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { TimestampConverter, monotonicNs } from '../../../base/linux/syscall/clock.ts';
 import { DeadlineTimer, EPOLL, Epoll, clearEventFd } from '../../../base/linux/syscall/epoll.ts';
 import { libc } from '../../../base/linux/syscall/libc.ts';
-import { LinkCommandHandler } from './command-handler.ts';
 import { createComponents, type LinkNamespaceComponents } from './components.ts';
 import { tryCreateRingWaiter, type RingWaiter } from './ring-waiter.ts';
 import type { LinkNamespaceReport } from '../link-namespace.ts';
 import type { LinkWorkerCommand, LinkWorkerMessage, LinkWorkerData } from './protocol.ts';
+import { createCommandHandler } from './command-handler.ts';
 
 const PR_SET_TIMERSLACK = 29;
 const SCHED_FIFO = 1;
@@ -33,7 +33,7 @@ export class LinkNamespaceLoop {
   readonly #waiter: RingWaiter | undefined;
   readonly #clock: TimestampConverter;
   readonly #components: LinkNamespaceComponents;
-  readonly #commands: LinkCommandHandler;
+  readonly #handleCommand: (command: LinkWorkerCommand) => void;
   #reports: LinkNamespaceReport[] = [];
   #nextClockSyncNs: number;
   /** When the timer fires, or Infinity if it is disarmed. */
@@ -56,7 +56,7 @@ export class LinkNamespaceLoop {
       originNs: start.originNs,
       options: start.options,
     });
-    this.#commands = new LinkCommandHandler({
+    this.#handleCommand = createCommandHandler({
       ...shared,
       components: this.#components,
       post: this.#post,
@@ -195,7 +195,7 @@ export class LinkNamespaceLoop {
       const received = receiveMessageOnPort(this.#port) as { message: LinkWorkerCommand } | undefined;
       if (received === undefined) return;
       this.#runAndReportErrors(() => {
-        this.#commands.handle(received.message);
+        this.#handleCommand(received.message);
       });
     }
   }

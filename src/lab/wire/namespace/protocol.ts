@@ -1,13 +1,4 @@
-import type {
-  StreamSpec,
-  WatchedLogs,
-  QdiscSupport,
-  ScheduledBoundary,
-  LinkNamespaceOptions,
-  LinkNamespaceReport,
-  WireSpec,
-} from '../link-namespace.ts';
-import type { DesiredEffect } from '../../../model/desired-state/desired-effect.ts';
+import type { LinkNamespace, LinkNamespaceOptions, LinkNamespaceReport, QdiscSupport } from '../link-namespace.ts';
 
 /**
  * The messages between the main thread and the link namespace worker. They are structured clones on one MessagePort.
@@ -24,28 +15,20 @@ export interface LinkWorkerData {
   readonly options: LinkNamespaceOptions;
 }
 
+/** The methods of `LinkNamespace` that the worker executes. */
+type WorkerMethod = Exclude<keyof LinkNamespace, 'started' | 'now' | 'onReport'>;
+
+/** The methods whose caller waits for the worker. */
+export type CallMethod = {
+  [Name in WorkerMethod]: LinkNamespace[Name] extends (...args: never) => Promise<void> ? Name : never;
+}[WorkerMethod];
+
+export type OneWayMethod = Exclude<WorkerMethod, CallMethod>;
+
 /** A command from the main thread. A command with `callId` gets exactly one `returned` or `failed` reply. */
 export type LinkWorkerCommand =
-  | { readonly type: 'watch-node'; readonly callId: number; readonly node: string; readonly netnsFd: number }
-  | { readonly type: 'replace-interfaces'; readonly callId: number; readonly node: string; readonly netnsFd: number }
-  | { readonly type: 'add-wires'; readonly callId: number; readonly wires: readonly WireSpec[] }
-  | { readonly type: 'set-node-alive'; readonly node: string; readonly alive: boolean }
-  | { readonly type: 'schedule'; readonly boundary: ScheduledBoundary }
-  | { readonly type: 'replace-boundaries'; readonly boundaries: readonly ScheduledBoundary[] }
-  | { readonly type: 'warm-up'; readonly effects: readonly DesiredEffect[] }
-  | { readonly type: 'start-stream'; readonly stream: StreamSpec }
-  | { readonly type: 'watch-traffic'; readonly everyNs: number }
-  | { readonly type: 'watch-routes'; readonly pollsSettings: boolean; readonly callId: number }
-  | ({ readonly type: 'watch-logs' } & WatchedLogs)
-  | { readonly type: 'send-extra-packet'; readonly id: string }
-  | { readonly type: 'stop-stream'; readonly id: string }
-  | { readonly type: 'watch-netlink'; readonly id: string; readonly fd: number }
-  | { readonly type: 'drain-netlink'; readonly callId: number; readonly fd: number }
-  | { readonly type: 'close-netlink'; readonly fd: number }
-  | { readonly type: 'flush'; readonly callId: number; readonly isLast: boolean }
-  | { readonly type: 'close'; readonly callId: number };
-
-export type LinkWorkerCall = Extract<LinkWorkerCommand, { callId: number }>;
+  | { readonly method: OneWayMethod; readonly args: readonly unknown[] }
+  | { readonly method: CallMethod; readonly args: readonly unknown[]; readonly callId: number };
 
 /** A message from the worker. */
 export type LinkWorkerMessage =
