@@ -5,6 +5,7 @@ import type { Plan, PlannedCondition, PlannedTrigger, WindowBoundary } from './p
 import { getSignalPaths } from '../../input/scenario/expression/evaluate.ts';
 import { parseWindow, type ParsedWindow } from '../../input/scenario/expression/parse.ts';
 import { formatDuration } from '../../input/scenario/quantity-format.ts';
+import { splitAt } from '../../input/scenario/expression/operands.ts';
 import { formatWindowBoundary } from './describe/format-window-boundary.ts';
 import { findTimeLimitProblems } from './checks/time-limits.ts';
 import { formatConditions } from './conditions.ts';
@@ -124,9 +125,7 @@ function followsStep(steps: Plan['steps'], id: string, offsetNs: number): boolea
 
 /** Splits an expression at `and`, and serializes each term without its source positions. */
 function splitConjunction(expression: Expression): readonly string[] {
-  if (expression.type === 'binary' && expression.operator === 'and') {
-    return [...splitConjunction(expression.left), ...splitConjunction(expression.right)];
-  }
-  const positionKeys = new Set(['offset', 'length']);
-  return [JSON.stringify(expression, (key, value: unknown) => (positionKeys.has(key) ? undefined : value))];
+  const omitPosition = (key: string, value: unknown): unknown =>
+    ['offset', 'length'].includes(key) ? undefined : value;
+  return splitAt('and', expression).map((term) => JSON.stringify(term, omitPosition));
 }

@@ -25,6 +25,7 @@ import { assignManagementAddresses } from './network/management.ts';
 import { createLanSwitch } from './network/lan-switch.ts';
 import { checkLabShape, checkLinkShape } from './strict-check.ts';
 import type { Environment } from '../../base/linux/process/environment.ts';
+import { collectReachable } from '../../base/collections/reachable.ts';
 import type { TemplateValue } from './text/template-functions.ts';
 
 export interface ReadTopologyOptions {
@@ -310,15 +311,9 @@ function checkImageEnvironments(lab: LabFile, nodes: readonly ParsedNode[], link
 /** Rejects `wait-for` entries that would block forever. */
 function checkWaitForDependencies(lab: LabFile, nodes: readonly ParsedNode[], usesContainers: boolean): void {
   const waits = new Map(nodes.map(({ node }) => [node.name, node.settings?.waitFor ?? []]));
+  const listAwaited = (name: string): readonly string[] => (waits.get(name) ?? []).map(({ node }) => node);
   for (const [name] of waits) {
-    const reached = new Set<string>();
-    const pending = [name];
-    for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
-      const next = (waits.get(current) ?? []).map(({ node }) => node).filter((target) => !reached.has(target));
-      for (const target of next) reached.add(target);
-      pending.push(...next);
-    }
-    if (!reached.has(name)) continue;
+    if (!collectReachable(listAwaited(name), listAwaited).has(name)) continue;
     const message = `circular wait-for: '${name}' waits for a node that waits for '${name}'`;
     lab.reportProblem(['topology', 'nodes', name], { message }, 'key');
     return;

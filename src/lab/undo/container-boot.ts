@@ -7,7 +7,7 @@ import { withNetlink } from '../../base/linux/netlink/socket.ts';
 import { listLinks, moveLink, setLinkUp, type LinkMessage } from '../../base/linux/rtnetlink/link.ts';
 import type { NetlinkRequest } from '../../base/linux/netlink/message.ts';
 import { inNetns } from '../../base/linux/syscall/namespaces.ts';
-import { createDockerClient, dockerStatusCode, nullIfGone } from './docker.ts';
+import { createDockerClient, nullIfGone, nullIfStatus } from './docker.ts';
 import { inNetnsOf } from './network.ts';
 import { buildLinkRequests } from './network-state/link-settings.ts';
 import { sendEachRequest } from './network-state/messages.ts';
@@ -98,11 +98,7 @@ export async function bootContainer(
 
 /** A process that has died may have left a start request behind. Docker answers 304 if that one was faster. */
 async function startContainer(container: Docker.Container): Promise<void> {
-  try {
-    await container.start();
-  } catch (error) {
-    if (dockerStatusCode(error) !== 304) throw error;
-  }
+  await nullIfStatus([304], container.start());
 }
 
 async function returnLinks(

@@ -79,18 +79,17 @@ export async function removeLabeledContainers(
   return removed.size;
 }
 
-/** Returns the HTTP status of a failed Docker request. */
-export function dockerStatusCode(error: unknown): number | undefined {
-  return (error as { readonly statusCode?: number }).statusCode;
+/** Resolves to null if the Docker object does not exist or is already being removed. */
+export function nullIfGone<T>(request: Promise<T>): Promise<T | null> {
+  return nullIfStatus([404, 409], request);
 }
 
-/** Resolves to null if the Docker object does not exist or is already being removed. */
-export async function nullIfGone<T>(request: Promise<T>): Promise<T | null> {
+/** Resolves to null if a Docker request fails with one of these HTTP status codes. */
+export async function nullIfStatus<T>(statusCodes: readonly number[], request: Promise<T>): Promise<T | null> {
   try {
     return await request;
   } catch (error) {
-    const statusCode = dockerStatusCode(error);
-    if (statusCode === 404 || statusCode === 409) return null;
+    if (statusCodes.includes((error as { readonly statusCode?: number }).statusCode ?? 0)) return null;
     throw error;
   }
 }

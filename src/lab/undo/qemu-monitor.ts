@@ -4,8 +4,9 @@ import { listOpenSockets, listTcpClients } from '../../base/linux/socket/listeni
 import { encodeSockaddr, toSocketAddress } from '../../base/linux/socket/socket-address.ts';
 import { AF, MSG, SOCK } from '../../base/linux/socket/socket-options.ts';
 import { errnoName, lastErrno, libc, libcPidfd, libcUnchecked, SYS_PIDFD } from '../../base/linux/syscall/libc.ts';
-import { errorCode } from '../../base/errors/chaos-error.ts';
 import { ownDescriptor } from '../../base/linux/fs/with-file.ts';
+import { catchError } from '../../base/errors/catch-error.ts';
+import { prepareSocket } from '../../base/linux/socket/node-socket.ts';
 import type { UndoNode } from './undo-context.ts';
 
 const REPLY_TIMEOUT_MS = 5000;
@@ -87,14 +88,7 @@ function shareConnection(pid: number, port: number): number | undefined {
 function connect(node: UndoNode, port: number): number | undefined {
   const fd = node.inNet(() => libc.socket(AF.INET, SOCK.STREAM | SOCK.CLOEXEC, 0));
   const address = encodeSockaddr(toSocketAddress('127.0.0.1'), port);
-  try {
-    libc.connect(fd, address, address.length);
-    return fd;
-  } catch (error) {
-    libc.close(fd);
-    if (errorCode(error) === 'ECONNREFUSED') return undefined;
-    throw error;
-  }
+  return catchError('ECONNREFUSED', () => prepareSocket(fd, () => libc.connect(fd, address, address.length)));
 }
 
 /** Returns the text between the echo of the command and the next prompt. It changes no flag of the shared socket. */

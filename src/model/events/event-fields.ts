@@ -22,9 +22,13 @@ export function anyName<Name extends string>(): z.ZodType<Name> {
 export const wireDirection = z.object({ link: text, direction: z.enum(['a>b', 'b>a']) });
 
 export const incompleteValue = z.object({
+  /** The nodes that give no data. */
   silent: texts,
+  /** The bounds of a number. Without `max`, it has no upper bound. */
   min: number.exactOptional(),
   max: number.exactOptional(),
+  /** The value that reports show. Verdicts use the bounds. */
   estimate: number.exactOptional(),
+  /** The possible values of a state. */
   candidates: texts.exactOptional(),
 });

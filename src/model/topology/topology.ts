@@ -3,6 +3,7 @@ import { appendTo, getOwn } from '../../base/collections/maps.ts';
 import { buildUnionFind } from '../../base/collections/union-find.ts';
 import type { SourcePosition } from '../../base/errors/chaos-error.ts';
 import { isLowRate } from '../../base/net/low-rate.ts';
+import { collectReachable } from '../../base/collections/reachable.ts';
 import type { ImageSource } from './container/container-image.ts';
 import type { ContainerMounts } from './container/container-mounts.ts';
 import type { ContainerNetwork, ContainerNetworking } from './container/container-networks.ts';
@@ -514,14 +515,6 @@ export function findNodesBehind(
   excluded: TopologyLink,
   links: readonly TopologyLink[],
 ): ReadonlySet<string> {
-  const reached = new Set([end.node]);
-  // The loop also visits the nodes that it adds to the set.
-  for (const node of reached) {
-    for (const link of links) {
-      if (link === excluded) continue;
-      if (link.a.node === node) reached.add(link.b.node);
-      if (link.b.node === node) reached.add(link.a.node);
-    }
-  }
-  return reached;
+  const linksByNode = groupLinksByNode(links.filter((link) => link !== excluded));
+  return collectReachable([end.node], (node) => (linksByNode.get(node) ?? []).flatMap(({ a, b }) => [a.node, b.node]));
 }

@@ -4,12 +4,11 @@
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import type { Stored } from '../../base/collections/stored.ts';
-import type { KeepPolicy, RequestFile } from '../batch/request.ts';
+import type { BatchRequest, RequestFile } from '../batch/request.ts';
 import { keepSchema, requestFileSchema, runRequestSchema } from '../batch/request-schema.ts';
 import { lockedPackagesSchema } from '../../lab/image/locks/lab-lock.ts';
 import { reportSchema } from '../../results/report/report.schema.ts';
 import type { ClientContext } from '../runner/caller.ts';
-import type { RunRequest } from '../runner/run.ts';
 import { serializedErrorSchema } from '../runner/serialized-error.ts';
 import type { Report } from '../../results/report/report.ts';
 
@@ -67,12 +66,9 @@ export const jobAddressSchema = z.object({
 });
 export type JobAddress = Stored<typeof jobAddressSchema>;
 
-export interface JobContent {
-  readonly label: string;
-  readonly run: RunRequest;
+export interface JobContent extends Pick<BatchRequest, 'label' | 'run' | 'keep'> {
   readonly client: Omit<ClientContext, 'links'>;
   readonly files: readonly Omit<RequestFile, 'path'>[];
-  readonly keep: KeepPolicy;
 }
 
 export type QueueJob = JobAddress & JobContent;

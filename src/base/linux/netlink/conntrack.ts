@@ -1,6 +1,7 @@
 import { attempt } from '../../errors/catch-error.ts';
 import { formatAddress } from '../../net/ip-address.ts';
 import { sum } from '../../collections/lists.ts';
+import type { TrackedConnection } from '../../net/tracked-connection.ts';
 import { subscribeToNetlinkGroups } from './events.ts';
 import { NETLINK_FAMILY, withNetlink } from './socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from './message.ts';
@@ -35,38 +36,18 @@ const IPS_NAT_MASK = 0x30;
 /** The size of struct nfgenmsg. An all-zero header selects every address family. */
 const HEADER_BYTES = 4;
 
-/** A decoded conntrack message: one tracked connection, or a change to it. */
-export interface ConnectionMessage {
-  /** The zone and the original tuple, as bytes. It is the same in every node that tracks the connection. */
-  readonly key: string;
-  /** The real endpoint addresses, regardless of NAT. */
-  readonly client: string;
-  readonly server: string;
-  /**
-   * The addresses and ports of the client's packets and of the server's packets when they leave this node, after NAT.
-   */
-  readonly flows: readonly [string, string];
-  /** A value of enum tcp_conntrack. Null if the connection is not TCP or the message omits the state. */
-  readonly tcpState: number | null;
-  /** The packet counts from the client and from the server. Null if accounting is off or the message omits them. */
-  readonly packets: readonly [number, number] | null;
-  /** True if a packet caused the message, and false if a program did. */
-  readonly isCausedByPacket: boolean;
-  readonly present: boolean;
-}
-
 /** Opens a socket that receives conntrack events, and returns its file descriptor. */
 export function subscribeToConnections(): number {
   return subscribeToNetlinkGroups(NETLINK_FAMILY.NETFILTER, Object.values(NFNLGRP_CONNTRACK));
 }
 
 /** Lists the tracked connections. The kernel removes expired entries during the dump. */
-export function listConnections(): readonly ConnectionMessage[] {
+export function listConnections(): readonly TrackedConnection[] {
   return dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), decodeConnection);
 }
 
 /** Lists the tracked connections whose addresses or ports NAT changes. */
-export function listTranslatedConnections(): readonly ConnectionMessage[] {
+export function listTranslatedConnections(): readonly TrackedConnection[] {
   return dump(buildRequest('list tracked connections', IPCTNL_MSG.GET), (message) => {
     const status = decodeAttributes(message.body, HEADER_BYTES).get(CTA.STATUS)?.readUInt32BE(0) ?? 0;
     return (status & IPS_NAT_MASK) === 0 ? [] : [decodeConnection(message)];
@@ -91,7 +72,7 @@ export function loadConntrackModule(): boolean {
   return attempt(countInvalidPackets) !== undefined;
 }
 
-export function decodeConnection({ type, portId, body }: NetlinkMessage): ConnectionMessage {
+export function decodeConnection({ type, portId, body }: NetlinkMessage): TrackedConnection {
   const attributes = decodeAttributes(body, HEADER_BYTES);
   const original = attributes.get(CTA.TUPLE_ORIG);
   const reply = attributes.get(CTA.TUPLE_REPLY);

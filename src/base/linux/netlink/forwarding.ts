@@ -1,9 +1,10 @@
 import { formatAddress } from '../../net/ip-address.ts';
 import { catchError } from '../../errors/catch-error.ts';
+import type { TrackedConnection } from '../../net/tracked-connection.ts';
 import { readTextOrEmpty } from '../fs/read-or-default.ts';
 import { decodeLink, decodeLinkKind, dumpLinks } from '../rtnetlink/link.ts';
 import { ROUTE_HEADER_BYTES, RTA, RTM_ROUTE } from '../rtnetlink/route.ts';
-import { listTranslatedConnections, type ConnectionMessage } from './conntrack.ts';
+import { listTranslatedConnections } from './conntrack.ts';
 import { decodeAttributes } from './message.ts';
 import { NETLINK_FAMILY, withNetlink } from './socket.ts';
 
@@ -51,7 +52,7 @@ export function hasEncapsulatingRoute(): boolean {
 }
 
 /** Returns the real endpoints of the connections that NAT or IPVS redirects. */
-export function listRedirectedConnections(): readonly Pick<ConnectionMessage, 'client' | 'server'>[] {
+export function listRedirectedConnections(): readonly Pick<TrackedConnection, 'client' | 'server'>[] {
   // The columns are the protocol, and the address and port of the client, the service and the server.
   const balanced = [...readTextOrEmpty('/proc/thread-self/net/ip_vs_conn').matchAll(IPVS_CONNECTION)].map(
     ([, client = '', server = '']) => ({ client: parseHexAddress(client), server: parseHexAddress(server) }),

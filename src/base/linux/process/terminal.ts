@@ -56,23 +56,19 @@ export function openTerminal(
   user: TerminalUser | undefined,
 ): Omit<TerminalProcess, 'child'> & { readonly path: string } {
   const flags = constants.O_RDWR | constants.O_NOCTTY;
-  const masterFd = openSync('/dev/ptmx', flags | O.NONBLOCK);
-  let slaveFd: number | undefined;
-  try {
-    const number = new Int32Array(1);
-    libc.ioctlWithData(masterFd, TIOCSPTLCK, number);
-    libc.ioctlWithData(masterFd, TIOCGPTN, number);
-    const terminal = `/dev/pts/${String(number[0])}`;
-    slaveFd = openSync(terminal, flags);
-    // A daemon may open /dev/stderr after it has changed its user.
-    fchmodSync(slaveFd, 0o622);
-    if (user !== undefined) fchownSync(slaveFd, user.uid, -1);
-    return { path: terminal, masterFd, slaveFd };
-  } catch (error) {
-    if (slaveFd !== undefined) closeSync(slaveFd);
-    closeSync(masterFd);
-    throw error;
-  }
+  using opened = new DisposableStack();
+  const masterFd = opened.adopt(openSync('/dev/ptmx', flags | O.NONBLOCK), closeSync);
+  const number = new Int32Array(1);
+  libc.ioctlWithData(masterFd, TIOCSPTLCK, number);
+  libc.ioctlWithData(masterFd, TIOCGPTN, number);
+  const terminal = `/dev/pts/${String(number[0])}`;
+  const slaveFd = opened.adopt(openSync(terminal, flags), closeSync);
+  // A daemon may open /dev/stderr after it has changed its user.
+  fchmodSync(slaveFd, 0o622);
+  if (user !== undefined) fchownSync(slaveFd, user.uid, -1);
+  // The caller now owns both ends.
+  opened.move();
+  return { path: terminal, masterFd, slaveFd };
 }
 
 export function useAsConsole(terminal: string): void {

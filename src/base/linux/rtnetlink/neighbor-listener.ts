@@ -1,7 +1,8 @@
+import type { NeighborMessage } from '../../net/neighbor-message.ts';
 import { libc } from '../syscall/libc.ts';
 import { readNetlinkEvents } from '../netlink/events.ts';
 import { decodeMessages } from '../netlink/message.ts';
-import { decodeNeighbor, listNeighbors, subscribeToNeighbors, type NeighborMessage } from './neighbor.ts';
+import { decodeNeighbor, listNeighbors, subscribeToNeighbors } from './neighbor.ts';
 
 /**
  * Listens for neighbor table changes in the network namespace where it was created. The kernel queues them until they

@@ -1,5 +1,6 @@
 import { formatAddress } from '../../net/ip-address.ts';
 import { formatMac } from '../../net/mac-address.ts';
+import type { NeighborMessage } from '../../net/neighbor-message.ts';
 import { subscribeToNetlinkGroups } from '../netlink/events.ts';
 import { NETLINK_FAMILY, withNetlink } from '../netlink/socket.ts';
 import { decodeAttributes, type NetlinkMessage, type NetlinkRequest } from '../netlink/message.ts';
@@ -14,32 +15,6 @@ const NUD = { NOARP: 0x40, PERMANENT: 0x80 } as const;
 const FAMILIES: readonly number[] = [AF.INET, AF.INET6, AF.BRIDGE];
 /** The layout of struct ndmsg. */
 const HEADER = { bytes: 12, family: 0, index: 4, state: 8 } as const;
-
-/** The new state of an entry in a neighbor cache or a bridge's MAC table. */
-export interface NeighborMessage {
-  /** The interface of a neighbor entry, or the port of a bridge entry. */
-  readonly index: number;
-  /** For example '10.0.0.1' or 'fd00::1'. Null for a bridge entry. */
-  readonly address: string | null;
-  /** Empty if the address is unresolved. */
-  readonly mac: string;
-  /** The VLAN of an entry in a VLAN-filtering bridge, otherwise 0. */
-  readonly vlan: number;
-  /** The index of the bridge that has the entry, otherwise 0. */
-  readonly bridge: number;
-  /**
-   * For a bridge entry, true means that the MAC address is local to the bridge. For other entries, it means that
-   * received packets never change the entry.
-   */
-  readonly isPermanent: boolean;
-  /**
-   * Set for an entry of a VXLAN interface: the address of the remote endpoint. Null if the entry uses a next-hop group,
-   * or has its own port or VNI.
-   */
-  readonly remote?: string | null;
-  /** False if the entry was deleted. */
-  readonly present: boolean;
-}
 
 /** Opens a socket that receives neighbor changes in the thread's network namespace. */
 export function subscribeToNeighbors(): number {

@@ -5,7 +5,7 @@ import { succeeds } from '../../errors/catch-error.ts';
 
 import { libc } from '../syscall/libc.ts';
 import { replaceDescriptor } from '../syscall/namespaces.ts';
-import { bindToVrf, openClientSocket } from './node-socket.ts';
+import { bindToVrf, openClientSocket, prepareSocket } from './node-socket.ts';
 import {
   anyAddress,
   SOCKET_DOMAIN,
@@ -99,13 +99,7 @@ export function openUdpReceiver(
     prepare?.(fd);
     if (group !== undefined) setSocketOption(fd, SO.REUSEADDR, 1);
     const address = encodeSockaddr(group ?? anyAddress(family), port);
-    try {
-      libc.bind(fd, address, address.length);
-    } catch (error) {
-      libc.close(fd);
-      throw error;
-    }
-    return fd;
+    return prepareSocket(fd, () => libc.bind(fd, address, address.length));
   });
 }
 

@@ -11,13 +11,7 @@ export function openSocketInNode(
   prepare: (fd: number) => void,
 ): number {
   const fd = node.inNet(() => libc.socket(SOCKET_DOMAIN[family], type, 0));
-  try {
-    prepare(fd);
-    return fd;
-  } catch (error) {
-    libc.close(fd);
-    throw error;
-  }
+  return prepareSocket(fd, prepare);
 }
 
 /**
@@ -43,4 +37,15 @@ export function openClientSocket(node: SocketNamespace, type: number, endpoints:
     const from = encodeSockaddr(source, 0);
     libc.bind(fd, from, from.length);
   });
+}
+
+/** Calls `prepare` with a new socket, and returns the socket. Closes it if `prepare` throws. */
+export function prepareSocket(fd: number, prepare: (fd: number) => void): number {
+  try {
+    prepare(fd);
+    return fd;
+  } catch (error) {
+    libc.close(fd);
+    throw error;
+  }
 }

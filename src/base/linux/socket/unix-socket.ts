@@ -3,6 +3,7 @@ import { catchError, succeeds } from '../../errors/catch-error.ts';
 import { DatagramReceiver } from './datagram-receiver.ts';
 import { libcUnchecked, ERRNO, lastErrno, libc, O, SystemCallError } from '../syscall/libc.ts';
 import { AF, MSG, SO, SOCK, SOL } from './socket-options.ts';
+import { prepareSocket } from './node-socket.ts';
 
 /** Features of unix(7) sockets that Node lacks: receiving descriptors and reading SOCK_SEQPACKET. */
 
@@ -26,13 +27,7 @@ export function connectUnix(path: string): number | null {
 export function bindUnixDatagram(path: string): number {
   const address = toUnixAddress(path);
   const fd = libc.socket(AF.UNIX, SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC, 0);
-  try {
-    libc.bind(fd, address, address.length);
-    return fd;
-  } catch (error) {
-    libc.close(fd);
-    throw error;
-  }
+  return prepareSocket(fd, () => libc.bind(fd, address, address.length));
 }
 
 export function toUnixAddress(path: string): Buffer {

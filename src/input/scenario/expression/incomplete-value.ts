@@ -1,19 +1,11 @@
 import { isJsonEqual } from '../../../base/collections/is-json-equal.ts';
 import type { SignalValue } from '../../../model/signal/expression.ts';
+import type { incompleteValue } from '../../../model/events/event-fields.ts';
+import type { Stored } from '../../../base/collections/stored.ts';
 import { fromBounds, type PartialValue } from './partial-value.ts';
 
 /** A value that is known only within limits, because some nodes give no data, or because it is derived from polls. */
-export interface IncompleteValue {
-  /** The nodes that give no data. */
-  readonly silent: readonly string[];
-  /** The bounds of a number. Without `max`, it has no upper bound. */
-  readonly min?: number;
-  readonly max?: number;
-  /** The value that reports show. Verdicts use the bounds. */
-  readonly estimate?: number;
-  /** The possible values of a state. */
-  readonly candidates?: readonly string[];
-}
+export type IncompleteValue = Stored<typeof incompleteValue>;
 
 export type ReportedValue = SignalValue | IncompleteValue;
 

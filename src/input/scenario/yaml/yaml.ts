@@ -3,7 +3,7 @@ import { TextLines } from '../../../base/errors/text-lines.ts';
 import { ChaosError, type SourcePosition } from '../../../base/errors/chaos-error.ts';
 import { formatSize } from '../quantity-format.ts';
 import { parseYamlTree, YamlParseError } from './yaml-tree.ts';
-import type { YamlEntry, YamlNode, YamlNodeRef } from './yaml-node.ts';
+import type { YamlEntry, YamlNode, YamlNodeRef, YamlScalar } from './yaml-node.ts';
 import { explainKey, explainSyntaxError, explainValue } from './yaml-hints.ts';
 
 /** The keys and indexes from the root, such as `['timeline', 0, 'impair']`. */
@@ -22,41 +22,6 @@ export interface YamlOptions {
   readonly isStream?: boolean;
 }
 
-/** A YAML file as plain data with source positions, which are tracked through anchors, aliases and merges. */
-export interface YamlDocument {
-  readonly file: string;
-  readonly text: string;
-  /** Maps are plain objects, and lists are arrays. Aliased values are shared. */
-  readonly value: unknown;
-  /** The same data as a tree, which also records quoting. */
-  readonly root: YamlNodeRef;
-  /**
-   * Returns the position of the key or value at `path`. For an alias, this is where the alias is used. Values inside an
-   * alias are located at its anchor. For a missing path, returns the position of its nearest parent. If a single value
-   * stands for a list (`from: a` for `from: [a]`), every index has the position of that value.
-   */
-  positionOf(path: YamlPath, part?: 'key' | 'value'): SourcePosition;
-  /** Returns whether `path` exists, even with an empty value. */
-  has(path: YamlPath): boolean;
-  /** Returns the source position of character `index` of the decoded scalar at `path`. */
-  positionInside(path: YamlPath, index: number): SourcePosition;
-  /**
-   * Returns the decoded text of the scalar at `path`, before conversion to a number or a boolean. Returns undefined if
-   * it is not a scalar.
-   */
-  textOf(path: YamlPath): string | undefined;
-  /** Returns whether the value at `path` is an unquoted scalar. */
-  isPlain(path: YamlPath): boolean;
-  /** Returns a hint if YAML may have read the text at `path` differently than its author intended. */
-  hintFor(path: YamlPath, part?: 'key' | 'value'): string | undefined;
-  /** Returns the text of the scalar at `path` before a `${name}` in it was replaced, or undefined if none was. */
-  originalTextOf(path: YamlPath): string | undefined;
-  /** Names the item of `each` for which the entry that contains `path` was made. */
-  itemOf(path: YamlPath): string | undefined;
-  /** Returns a document with other content, whose nodes have their positions in this file. */
-  withRoot(root: YamlNodeRef): YamlDocument;
-}
-
 /**
  * Parses one YAML 1.2 document.
  * @throws ChaosError 'invalid' with a position
@@ -71,7 +36,7 @@ export function readYaml(text: string, file: string, options: YamlOptions = {}):
   try {
     const keepMerges = merge !== undefined;
     const root = parseYamlTree(source, { maxExpansion, yaml11Booleans, keepMerges, isStream });
-    return new TreeDocument(lines, merge === undefined ? root : merge(root));
+    return new YamlDocument(lines, merge === undefined ? root : merge(root));
   } catch (error) {
     if (error instanceof YamlParseError) throw yamlError(lines.positionAt(error.offset), error.message, error.hint);
     if (!(error instanceof YAMLException)) throw error;
@@ -87,10 +52,13 @@ function yamlError(position: SourcePosition, message: string, hint?: string): Ch
   });
 }
 
-class TreeDocument implements YamlDocument {
+/** A YAML file as plain data with source positions, which are tracked through anchors, aliases and merges. */
+export class YamlDocument {
   readonly file: string;
   readonly text: string;
+  /** Maps are plain objects, and lists are arrays. Aliased values are shared. */
   readonly value: unknown;
+  /** The same data as a tree, which also records quoting. */
   readonly root: YamlNodeRef;
   readonly #lines: TextLines;
 
@@ -102,54 +70,71 @@ class TreeDocument implements YamlDocument {
     this.value = toValue(root.node, new Map());
   }
 
+  /**
+   * Returns the position of the key or value at `path`. For an alias, this is where the alias is used. Values inside an
+   * alias are located at its anchor. For a missing path, returns the position of its nearest parent. If a single value
+   * stands for a list (`from: a` for `from: [a]`), every index has the position of that value.
+   */
   positionOf(path: YamlPath, part: 'key' | 'value' = 'value'): SourcePosition {
     const { ref, entry, found } = this.#find(path);
     const atKey = entry !== undefined && (part === 'key' || !found);
     return this.#lines.positionAt(atKey ? entry.keyOffset : ref.offset);
   }
 
+  /** Returns whether `path` exists, even with an empty value. */
   has(path: YamlPath): boolean {
     return this.#find(path).found;
   }
 
+  /** Returns the source position of character `index` of the decoded scalar at `path`. */
   positionInside(path: YamlPath, index: number): SourcePosition {
-    const { ref, found } = this.#find(path);
-    if (!found || ref.node.type !== 'scalar') return this.positionOf(path);
-    let { node } = ref;
+    let node = this.#findScalar(path);
+    if (node === undefined) return this.positionOf(path);
     let writtenIndex = index;
     for (; node.origin !== undefined; node = node.origin.node) writtenIndex = node.origin.toWrittenIndex(writtenIndex);
     const { start, end, text } = node;
     return this.#lines.positionAt(start + toSourceIndex(this.text.slice(start, end), text, writtenIndex));
   }
 
+  /** Returns the text of the scalar at `path` before a `${name}` in it was replaced, or undefined if none was. */
   originalTextOf(path: YamlPath): string | undefined {
-    const { ref, found } = this.#find(path);
-    return found && ref.node.type === 'scalar' ? ref.node.origin?.node.text : undefined;
+    return this.#findScalar(path)?.origin?.node.text;
   }
 
+  /** Names the item of `each` for which the entry that contains `path` was made. */
   itemOf(path: YamlPath): string | undefined {
     return this.#find(path.slice(0, 2)).ref.item;
   }
 
+  /** Returns a document with other content, whose nodes have their positions in this file. */
   withRoot(root: YamlNodeRef): YamlDocument {
-    return new TreeDocument(this.#lines, root);
+    return new YamlDocument(this.#lines, root);
   }
 
+  /**
+   * Returns the decoded text of the scalar at `path`, before conversion to a number or a boolean. Returns undefined if
+   * it is not a scalar.
+   */
   textOf(path: YamlPath): string | undefined {
-    const { ref, found } = this.#find(path);
-    return found && ref.node.type === 'scalar' ? ref.node.text : undefined;
+    return this.#findScalar(path)?.text;
   }
 
+  /** Returns whether the value at `path` is an unquoted scalar. */
   isPlain(path: YamlPath): boolean {
-    const { ref, found } = this.#find(path);
-    return found && ref.node.type === 'scalar' && ref.node.plain;
+    return this.#findScalar(path)?.plain ?? false;
   }
 
+  /** Returns a hint if YAML may have read the text at `path` differently than its author intended. */
   hintFor(path: YamlPath, part: 'key' | 'value' = 'value'): string | undefined {
     const { ref, entry, found } = this.#find(path);
     if (!found) return undefined;
     if (part === 'value') return explainValue(this.text, ref.node);
     return entry && explainKey(this.text, String(path.at(-1)), entry.keyOffset);
+  }
+
+  #findScalar(path: YamlPath): YamlScalar | undefined {
+    const { ref, found } = this.#find(path);
+    return found && ref.node.type === 'scalar' ? ref.node : undefined;
   }
 
   /** Follows the path as far as it exists. `entry` is the map entry whose value is `ref`. */

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { unique } from '../../../base/collections/lists.ts';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
-import { dockerStatusCode } from '../../undo/docker.ts';
 import type { TopologyNode } from '../../../model/topology/topology.ts';
+import { nullIfStatus } from '../../undo/docker.ts';
 import { imageSetBuildCommand, listContainerImages } from './image-sets.ts';
 import type { LabDocker } from './docker/lab-docker.ts';
 import { dockerImageName } from './deploy-document.ts';
@@ -31,13 +31,7 @@ function allowsPull({ foreign }: TopologyNode): boolean {
 
 /** Asks the Docker daemon about the image, because the daemon knows all equivalent spellings of an image name. */
 async function hasImage(docker: Docker, image: string): Promise<boolean> {
-  try {
-    await docker.getImage(image).inspect();
-    return true;
-  } catch (error) {
-    if (dockerStatusCode(error) === 404) return false;
-    throw error;
-  }
+  return (await nullIfStatus([404], docker.getImage(image).inspect())) !== null;
 }
 
 function describeDocker(runId: string | null): string {

@@ -7,6 +7,7 @@ import { mergeSysctls, toSysctlNode, hasSysctlValue, setSysctl } from '../networ
 import { isNetworkSysctl } from '../../../base/net/sysctl-scope.ts';
 import { listNodeInterfaces, type Topology } from '../../../model/topology/topology.ts';
 import { toWireSpecs } from '../network/wire-specs.ts';
+import { createCommonPowerHooks } from '../network/park-wires.ts';
 import type { ContainerEvents } from './containers/container-events.ts';
 import {
   copyBinds,
@@ -62,18 +63,11 @@ function createPowerControl(
   { events, directory }: DeployedNodes,
   context: LabContext,
 ): ContainerPower {
-  const { name, level } = node;
+  const { name } = node;
   const { linkNamespace } = context;
   return new ContainerPower(node, events, {
-    linkInterfaces: listNodeInterfaces(name, wires),
+    ...createCommonPowerHooks(node, listNodeInterfaces(name, wires), context),
     persistentDirectories: getPersistentDirectories(node.topology),
-    setPeerCarrier: (alive) => {
-      linkNamespace.setNodeAlive(name, alive);
-    },
-    disconnect: () => {
-      linkNamespace.setNodeAlive(name, false);
-      return linkNamespace.flush();
-    },
     restoreBinds: () => {
       copyBinds(node.topology, directory, context.runDirectory, node.imageConfig.volumes);
     },
@@ -90,14 +84,6 @@ function createPowerControl(
       await linkNamespace.addWires(wires);
     },
     startServices: () => restartNodeServices(node, prepareContainerFiles(node, topology, context), context),
-    beforePowerOff: () => context.beforePowerOff?.(name),
-    onPowerChange: (isOn, end) => {
-      context.onEvent(
-        isOn
-          ? { type: 'node-up', node: name, level }
-          : { type: 'node-down', node: name, ...(end !== undefined && { end }) },
-      );
-    },
     onRestartFailure: (message) => {
       context.onEvent({ type: 'notice', node: name, message: `failed to restart: ${message}` });
     },

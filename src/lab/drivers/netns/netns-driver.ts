@@ -35,6 +35,7 @@ import { getStartPlan } from '../../../model/service/start-plan.ts';
 import { thirdPartyImage } from '../../../model/service/registry.ts';
 import { splitCommand } from '../../../base/text/shlex.ts';
 import { COMMAND_SERVICE, isInteractiveShell } from '../node-command.ts';
+import { createCommonPowerHooks } from '../network/park-wires.ts';
 
 /**
  * Runs a lab in Linux namespaces. Each node gets only the namespaces that it needs. All links pass through one extra
@@ -152,14 +153,7 @@ export function reportMissingInterfaces(
 function createPowerControl(created: CreatedNode, context: LabContext): NetnsNodePower {
   const { node, image, links } = created;
   return new NetnsNodePower(node, {
-    linkInterfaces: listNodeInterfaces(node.name, links),
-    setPeerCarrier: (alive) => {
-      context.linkNamespace.setNodeAlive(node.name, alive);
-    },
-    disconnect: () => {
-      context.linkNamespace.setNodeAlive(node.name, false);
-      return context.linkNamespace.flush();
-    },
+    ...createCommonPowerHooks(node, listNodeInterfaces(node.name, links), context),
     prepareNetns: () => setNodeSysctls(node.topology, image, context),
     connectNetns: async () => {
       await context.linkNamespace.watchNode(node.name, node.netnsFd);
@@ -171,11 +165,6 @@ function createPowerControl(created: CreatedNode, context: LabContext): NetnsNod
       const startPlan = prepareFiles(created, false);
       await setOtherSysctls(node, context);
       await restartNodeServices(node, startPlan, context);
-    },
-    beforePowerOff: () => context.beforePowerOff?.(node.name),
-    onPowerChange: (isOn) => {
-      const { name, level } = node;
-      context.onEvent(isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name });
     },
   });
 }

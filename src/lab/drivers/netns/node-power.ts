@@ -62,7 +62,7 @@ export class NetnsNodePower implements NodePower {
     const parkingNetnsFd = createParkingNamespace();
     this.#parkingNetnsFd = parkingNetnsFd;
     await this.#hooks.disconnect();
-    this.#hooks.beforePowerOff?.();
+    this.#hooks.beforePowerOff();
     detachNestedNamespaces(this.#node, this.#initialLinkSettings);
     await this.#node.crash();
     await killProcesses(this.#node.netnsFd);

@@ -15,7 +15,7 @@ import { collectCommandResult, spawnInNamespaces } from '../../../base/linux/pro
 import { deleteLink, listLinks, moveAndRenameLink, moveLink, setLinkUp } from '../../../base/linux/rtnetlink/link.ts';
 import { createNamespaces, inNetns } from '../../../base/linux/syscall/namespaces.ts';
 import { openFile } from '../../../base/linux/fs/with-file.ts';
-import type { NodeInitExit, StartedNode } from '../lab.ts';
+import type { LabContext, NodeInitExit, StartedNode } from '../lab.ts';
 
 /** The callbacks that every driver provides for powering a node off and on. */
 export interface PowerHooks {
@@ -32,9 +32,31 @@ export interface PowerHooks {
   prepareNetns(): void;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
   startServices(): Promise<void>;
-  beforePowerOff?(): void;
+  beforePowerOff(): void;
   /** Logs a power change. `exit` is set only if the node went down without chaos turning it off. */
   onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
+}
+
+/** Creates the callbacks that are the same for every driver. */
+export function createCommonPowerHooks(
+  { name, level }: Pick<StartedNode, 'name' | 'level'>,
+  linkInterfaces: readonly string[],
+  context: LabContext,
+): Omit<PowerHooks, 'prepareNetns' | 'startServices'> {
+  const { linkNamespace } = context;
+  return {
+    linkInterfaces,
+    setPeerCarrier: (alive) => linkNamespace.setNodeAlive(name, alive),
+    disconnect: () => {
+      linkNamespace.setNodeAlive(name, false);
+      return linkNamespace.flush();
+    },
+    beforePowerOff: () => context.beforePowerOff?.(name),
+    onPowerChange: (isOn, end) =>
+      context.onEvent(
+        isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name, ...(end && { end }) },
+      ),
+  };
 }
 
 /** Creates the network namespace that holds a node's link interfaces while it is powered off. Returns its descriptor. */

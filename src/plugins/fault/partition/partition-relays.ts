@@ -1,5 +1,6 @@
 import { appendTo } from '../../../base/collections/maps.ts';
 import { isBridge, type Topology } from '../../../model/topology/topology.ts';
+import { collectReachable } from '../../../base/collections/reachable.ts';
 import type { PartitionParams } from './partition.ts';
 
 /** A node on no side of a partition that both sides can reach. */
@@ -34,15 +35,13 @@ export function findPossibleRelays({ inLab: resolved }: PartitionParams, topolog
   const hasOneLink = (name: string): boolean => linksByNode.get(name)?.length === 1;
   const switches = new Set(topology.nodes.flatMap((node) => (isBridge(node) && !hasOneLink(node.name) ? node.name : []))); // prettier-ignore
 
+  const listForwardedPeers = (node: string): readonly string[] =>
+    members.has(node) && !switches.has(node) ? [] : (neighbors.get(node) ?? []);
   const relays: PossibleRelay[] = [];
   const visited = new Set(members);
   for (const { name: start } of cuts.some(({ from }) => from !== null) ? topology.nodes : []) {
     if (visited.has(start)) continue;
-    const reached = new Set([start]);
-    for (const node of reached) {
-      if (members.has(node) && !switches.has(node)) continue;
-      for (const peer of neighbors.get(node) ?? []) reached.add(peer);
-    }
+    const reached = collectReachable([start], listForwardedPeers);
     const joinsSides = pairs.some(([to, senders]) => reached.has(to) && senders.some((from) => reached.has(from)));
     for (const name of reached) {
       if (joinsSides && !visited.has(name)) {

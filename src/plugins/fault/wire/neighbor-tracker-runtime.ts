@@ -1,7 +1,7 @@
 import { NeighborListener } from '../../../base/linux/rtnetlink/neighbor-listener.ts';
-import type { NeighborMessage } from '../../../base/linux/rtnetlink/neighbor.ts';
 import type { StartedLab } from '../../../lab/drivers/lab.ts';
 import type { LinkNamespaceReport } from '../../../lab/wire/link-namespace.ts';
+import type { NeighborMessage } from '../../../base/net/neighbor-message.ts';
 import type { ReactionCounts, ReactionListener } from '../reaction.ts';
 
 /** An entry in a node's neighbor cache or MAC table. */

@@ -6,8 +6,9 @@ import {
   subscribeToBridgesAndNeighbors,
   type BridgeMessage,
 } from '../../../base/linux/rtnetlink/bridge.ts';
-import { decodeNeighbor, listNeighbors, type NeighborMessage } from '../../../base/linux/rtnetlink/neighbor.ts';
+import { decodeNeighbor, listNeighbors } from '../../../base/linux/rtnetlink/neighbor.ts';
 import { canonicalAddress } from '../../../base/net/ip-address.ts';
+import type { NeighborMessage } from '../../../base/net/neighbor-message.ts';
 import { toNeighborEntries, type NeighborEntry } from '../tables/neighbor-entries.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';

@@ -1,10 +1,11 @@
 import { toHostAddress, isHostPrefix, isInPrefix } from '../../../base/net/ip-prefix.ts';
 import type { Topology } from '../../../model/topology/topology.ts';
+import type { TrackedConnection } from '../../../base/net/tracked-connection.ts';
 import { withMonotonicTime, type AddressObservation, type SetSignal } from '../observations.ts';
 import { instancePath, splitSignalPath } from '../signal-path.ts';
 import type { TableReducer } from '../tables/table-mirror.ts';
 import type { ReportUnknown } from '../unknown-reasons.ts';
-import { TCP_STATE, type TrackedConnection, type EgressSample } from './tracked-connection.ts';
+import { TCP_STATE, type EgressSample } from './tracked-connection.ts';
 import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
 import { FirewallPairSessions } from './pair-sessions.ts';
 

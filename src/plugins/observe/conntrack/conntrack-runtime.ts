@@ -12,11 +12,12 @@ import { withNetlink } from '../../../base/linux/netlink/socket.ts';
 import { readRoutes } from '../../../base/linux/rtnetlink/route.ts';
 import type { StartedNode } from '../../../lab/drivers/lab.ts';
 import { ROUTE_TABLE } from '../../../base/net/route.ts';
+import type { TrackedConnection } from '../../../base/net/tracked-connection.ts';
 import { instancePath } from '../signal-path.ts';
 import { watchTables, type KernelTable } from '../tables/watch-tables-runtime.ts';
 import { UnknownReasons } from '../unknown-reasons.ts';
 import type { StartWatch, WatchContext } from '../watch.ts';
-import { getConnectionPhase, type TrackedConnection } from './tracked-connection.ts';
+import { getConnectionPhase } from './tracked-connection.ts';
 import { ConntrackReducer } from './conntrack-reducer.ts';
 import { getConntrackNodes, type ConntrackParams } from './conntrack.ts';
 

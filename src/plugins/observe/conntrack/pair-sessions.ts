@@ -1,11 +1,6 @@
 import { getOrCreate } from '../../../base/collections/maps.ts';
-import {
-  getConnectionPhase,
-  TCP_STATE,
-  type TrackedConnection,
-  type EgressSample,
-  type ConnectionPhase,
-} from './tracked-connection.ts';
+import type { TrackedConnection } from '../../../base/net/tracked-connection.ts';
+import { getConnectionPhase, TCP_STATE, type EgressSample, type ConnectionPhase } from './tracked-connection.ts';
 
 /** The state of a TCP connection on one firewall of the pair. */
 interface FirewallSessionState {

@@ -1,23 +1,8 @@
-import type { TableEntry } from '../tables/table-mirror.ts';
-
 /**
  * Values of enum tcp_conntrack in linux/netfilter/nf_conntrack_tcp.h. The states from FIN_WAIT to CLOSE end a
  * connection.
  */
 export const TCP_STATE = { SYN_SENT: 1, ESTABLISHED: 3, FIN_WAIT: 4, CLOSE: 8 } as const;
-
-/**
- * A conntrack entry: one connection in the kernel's connection tracking table. `flows` and `packets` each have one
- * element per direction, client first.
- */
-export interface TrackedConnection extends TableEntry {
-  readonly client: string;
-  readonly server: string;
-  readonly flows: readonly [string, string];
-  readonly tcpState: number | null;
-  readonly packets: readonly [number, number] | null;
-  readonly isCausedByPacket: boolean;
-}
 
 /** The TCP packets that have left a firewall since the last poll, as read by `OutgoingFlowMonitor`. */
 export interface EgressSample {

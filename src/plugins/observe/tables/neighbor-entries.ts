@@ -1,19 +1,8 @@
+import type { NeighborMessage } from '../../../base/net/neighbor-message.ts';
 import type { TableEntry } from './table-mirror.ts';
 
 /** An entry in a node's neighbor cache, or in the MAC table of one of its bridges. */
-export interface NeighborEntry extends TableEntry {
-  /** Null for a MAC table entry. */
-  readonly address: string | null;
-  readonly mac: string;
-  /** The ifindex of the neighbor's interface, or of the bridge port. */
-  readonly index: number;
-  /** The ifindex of the bridge and the VLAN of a MAC table entry. Each is 0 if there is none. */
-  readonly bridge: number;
-  readonly vlan: number;
-  readonly isPermanent: boolean;
-  /** For an entry of a VXLAN interface, the address of the remote endpoint. Null if it is not supported. */
-  readonly remote?: string | null;
-}
+export type NeighborEntry = NeighborMessage & TableEntry;
 
 export function neighborKey(ifindex: number, address: string): string {
   return `${ifindex} ${address}`;

@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
 import type { NodeInitExit } from '../../lab.ts';
 
@@ -26,16 +27,16 @@ export class ContainerEvents {
   readonly #execExitCodes = new Map<string, number>();
   /** The containers in which the OOM killer has killed a process since they started. */
   readonly #oomKilledContainers = new Set<string>();
-  #partialLine = '';
 
   private constructor(stream: EventStream) {
     this.#stream = stream;
-    stream.setEncoding('utf8');
-    stream.on('data', (chunk: string) => {
-      this.#handleChunk(chunk);
-    });
-    // The stream fails when the daemon exits.
+    // The stream fails when the daemon exits. readline repeats the error, so both need a listener.
     stream.on('error', () => undefined);
+    createInterface(stream)
+      .on('error', () => undefined)
+      .on('line', (line) => {
+        if (line.trim() !== '') this.#handleEvent(JSON.parse(line) as DockerEvent);
+      });
   }
 
   static async watch(docker: Docker, lab: string): Promise<ContainerEvents> {
@@ -59,13 +60,6 @@ export class ContainerEvents {
 
   close(): void {
     this.#stream.destroy();
-  }
-
-  /** The stream has one JSON object per line. A chunk may hold several lines or part of one. */
-  #handleChunk(chunk: string): void {
-    const lines = (this.#partialLine + chunk).split('\n');
-    this.#partialLine = lines.pop() ?? '';
-    for (const line of lines) if (line.trim() !== '') this.#handleEvent(JSON.parse(line) as DockerEvent);
   }
 
   #handleEvent({ Action, Actor: { ID: container, Attributes } }: DockerEvent): void {

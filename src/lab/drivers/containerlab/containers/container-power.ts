@@ -4,7 +4,7 @@ import { errorMessage } from '../../../../base/errors/chaos-error.ts';
 import { readTextOrEmpty } from '../../../../base/linux/fs/read-or-default.ts';
 import type { LinkSettings } from '../../../../base/linux/rtnetlink/link-settings.ts';
 import { closeNamespaces } from '../../../../base/linux/syscall/namespaces.ts';
-import { dockerStatusCode } from '../../../undo/docker.ts';
+import { nullIfStatus } from '../../../undo/docker.ts';
 import type { NodeInitExit, NodePower } from '../../lab.ts';
 import {
   clearNetworkNamespace,
@@ -31,12 +31,6 @@ interface ContainerPowerHooks extends PowerHooks {
   onRestartFailure(message: string): void;
 }
 
-interface PowerWaiter {
-  readonly targetIsOn: boolean;
-  readonly resolve: () => void;
-  readonly reject: (error: unknown) => void;
-}
-
 /**
  * The power switch of a container. It reacts to Docker events, so a fault, a manual `docker restart` and a crash are
  * all handled the same way.
@@ -52,7 +46,8 @@ export class ContainerPower implements NodePower {
   #isTurningOff = false;
   #isReleased = false;
   #parkingNetnsFd: number | null = null;
-  #waiters: readonly PowerWaiter[] = [];
+  /** The callers that wait for the container to be on (true) or off (false). */
+  readonly #waiters = new Map<boolean, PromiseWithResolvers<void>>();
   /** Serializes parking and restoring, because a container can start again before parking is complete. */
   readonly #queue = new SerialQueue();
 
@@ -81,10 +76,11 @@ export class ContainerPower implements NodePower {
     await this.#hooks.disconnect();
     // The container may have stopped in the meantime.
     if (!this.isOn) return;
-    this.#hooks.beforePowerOff?.();
+    this.#hooks.beforePowerOff();
     detachNestedNamespaces(this.#node, this.#initialLinkSettings);
     this.#isTurningOff = true;
-    await Promise.all([this.#waitForState(false), ignoreNotRunning(this.#node.dockerContainer.kill())]);
+    // Docker answers 409 if the container is not running.
+    await Promise.all([this.#waitForState(false), nullIfStatus([409], this.#node.dockerContainer.kill())]);
   }
 
   async turnOn(): Promise<void> {
@@ -161,35 +157,22 @@ export class ContainerPower implements NodePower {
     this.#queue
       .run(() => (this.#isReleased ? undefined : body()))
       .then(
-        () => {
-          for (const waiting of this.#takeWaiters(targetIsOn)) waiting.resolve();
-        },
+        () => this.#takeWaiter(targetIsOn)?.resolve(),
         (error: unknown) => {
-          const waiting = this.#takeWaiters(targetIsOn);
-          if (waiting.length === 0) this.#hooks.onRestartFailure(errorMessage(error));
-          for (const each of waiting) each.reject(error);
+          const waiter = this.#takeWaiter(targetIsOn);
+          if (waiter === undefined) this.#hooks.onRestartFailure(errorMessage(error));
+          else waiter.reject(error);
         },
       );
   }
 
   #waitForState(targetIsOn: boolean): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#waiters = [...this.#waiters, { targetIsOn, resolve, reject }];
-    });
+    return this.#waiters.getOrInsertComputed(targetIsOn, () => Promise.withResolvers()).promise;
   }
 
-  #takeWaiters(targetIsOn: boolean): readonly PowerWaiter[] {
-    const waiters = this.#waiters.filter((waiting) => waiting.targetIsOn === targetIsOn);
-    this.#waiters = this.#waiters.filter((waiting) => waiting.targetIsOn !== targetIsOn);
-    return waiters;
-  }
-}
-
-/** Ignores HTTP 409, which Docker returns for killing a container that is not running. */
-async function ignoreNotRunning(kill: Promise<unknown>): Promise<void> {
-  try {
-    await kill;
-  } catch (error) {
-    if (dockerStatusCode(error) !== 409) throw error;
+  #takeWaiter(targetIsOn: boolean): PromiseWithResolvers<void> | undefined {
+    const waiter = this.#waiters.get(targetIsOn);
+    this.#waiters.delete(targetIsOn);
+    return waiter;
   }
 }
