@@ -8,36 +8,235 @@ import type { DatabaseName } from '../database/registry.ts';
  * before the change starts, so the engine, the watchdog or `chaos cleanup` can execute it. Every action must be
  * idempotent, and safe to run even if the change never started.
  */
-export type UndoAction =
-  | NoopAction
-  | RunCommandAction
-  | ResumeAction
-  | DetachTracerAction
-  | RestoreLimitAction
-  | RestoreFileAction
-  | RestoreSizeAction
-  | RestoreInterfaceAction
-  | RepairNetworkAction
-  | RestoreRoutesAction
-  | RemoveTableAction
-  | RemoveQdiscAction
-  | RestoreTapsAction
-  | StartServiceAction
-  | StartProgramsAction
-  | PowerOnAction
-  | CompleteFrrBootAction
-  | RestoreVmLinkAction
-  | RestoreContainerAction
-  | RemoveContainersAction
-  | DestroyLabAction
-  | RemoveDirectoriesAction
-  | RemoveCgroupAction
-  | RemoveRecordsAction;
+export type UndoAction = { [Type in keyof UndoActionFields]: UndoActionOf<Type> }[keyof UndoActionFields];
 
-interface NoopAction {
-  readonly do: 'nothing';
-  /** The programs that the fault terminated permanently. They are not expected to be running. */
-  readonly ended?: readonly TerminatedProgram[];
+export type UndoActionOf<Type extends keyof UndoActionFields> = { readonly do: Type } & UndoActionFields[Type];
+
+/** The fields of each type of action. */
+interface UndoActionFields {
+  readonly nothing: {
+    /** The programs that the fault terminated permanently. They are not expected to be running. */
+    readonly ended?: readonly TerminatedProgram[];
+  };
+
+  /** Runs a command in a node. */
+  readonly run: {
+    readonly node: NodeRef;
+    readonly argv: readonly string[];
+    /** The expected exit code. */
+    readonly rc: number;
+    /** The success message for the user. Defaults to the command and its output. */
+    readonly shown?: string;
+    /**
+     * A snapshot of the state before the change. If the snapshot command prints the same output again, there is nothing
+     * to undo.
+     */
+    readonly look?: CommandSnapshot;
+    /** The fallback command. It runs if the state still differs from the snapshot after `argv`. Requires `look.of`. */
+    readonly otherwise?: readonly string[];
+    /** The name of the program that should be running afterwards (`comm` in proc(5)). */
+    readonly starts?: string;
+  };
+
+  /** Resumes frozen processes. */
+  readonly 'go-on': {
+    readonly processes: readonly ProcessRef[];
+    /** The freezer cgroup, which is then removed. Null if the processes were stopped with SIGSTOP. */
+    readonly group: FrozenCgroup | null;
+  };
+
+  /** Stops the strace that chaos attached to these processes. */
+  readonly untrace: {
+    readonly processes: readonly ProcessRef[];
+  };
+
+  /** Restores the soft address space limit of a process: a number of bytes, or 'unlimited'. */
+  readonly 'address-space': {
+    readonly node: string;
+    readonly process: ProcessRef;
+    readonly limit: string;
+  };
+
+  /** Restores or removes a file in a node. */
+  readonly file: {
+    readonly node: NodeRef;
+    readonly path: string;
+    /** The original content, or null if the file did not exist. */
+    readonly base64: string | null;
+    /** The directories created for the file, innermost first. They are removed if empty. */
+    readonly made: readonly string[];
+    /**
+     * Interim content. `text` is written to the file and left there for `ms` milliseconds before the file is restored.
+     * This is for readers that do not notice when a file is removed.
+     */
+    readonly meanwhile?: { readonly text: string; readonly ms: number };
+    /** A daemon to reload with SIGHUP. */
+    readonly reload?: { readonly service: string; readonly process: ProcessRef | null };
+    /** The success message for the user. Defaults to the file's size and checksum. */
+    readonly shown?: string;
+  };
+
+  /** Restores the size of a tmpfs. */
+  readonly size: {
+    readonly node: NodeRef;
+    /** The path to show in messages. */
+    readonly path: string;
+    /** The mount point. */
+    readonly at: string;
+    readonly bytes: number;
+    /**
+     * The mount namespace that contains the mount point. Filesystems in the engine's namespace disappear when the engine
+     * exits.
+     */
+    readonly in: 'node' | 'engine';
+  };
+
+  /** Brings up an interface. In the journals of earlier releases, it also has the configuration to restore. */
+  readonly 'interface-up': Partial<SavedNetwork> & {
+    readonly node: NodeRef;
+    readonly interface: string;
+    readonly index: number;
+    /** If false, the interface stays down. */
+    readonly wasUp: boolean;
+  };
+
+  /** Restores the configuration that the kernel deleted when an interface went down or lost carrier. */
+  readonly 'repair-network': SavedNetwork & {
+    readonly node: NodeRef;
+    readonly interface: string;
+  };
+
+  /** Adds deleted kernel routes again. */
+  readonly 'restore-routes': SavedNetwork & {
+    readonly node: NodeRef;
+    readonly prefix: string;
+  };
+
+  /** Removes an nftables table from a node. */
+  readonly 'remove-table': {
+    readonly node: NodeRef;
+    /** The family and name, such as 'inet chaos-dns-53053'. */
+    readonly table: string;
+  };
+
+  /** Removes a qdisc that chaos added to a node's interface. A qdisc with another handle is left alone. */
+  readonly 'remove-qdisc': {
+    readonly node: NodeRef;
+    readonly interface: string;
+    /** In kernel format: the major number times 0x10000. */
+    readonly handle: number;
+    /** TC_ROOT, or TC_CLSACT for a clsact qdisc. */
+    readonly parent: number;
+    /** The interface's original queue length, in packets. The kernel increases it from 0 when a qdisc is added. */
+    readonly queueLength?: number;
+  };
+
+  /** Lets tc redirect the frames of a VM's tap devices again, and removes the table that has forwarded them. */
+  readonly 'restore-taps': {
+    readonly node: NodeRef;
+    readonly taps: readonly string[];
+    /** The family and name. */
+    readonly table: string;
+  };
+
+  /**
+   * Starts a daemon that chaos manages. Only the engine can do this, because it knows the command and watches for the
+   * exit.
+   */
+  readonly 'start-service': {
+    readonly node: string;
+    readonly service: string;
+  };
+
+  /** Starts programs in a node as they were originally started, unless they are already running. */
+  readonly 'start-programs': {
+    readonly node: NodeRef;
+    readonly programs: readonly ProgramRef[];
+  };
+
+  /** Powers on a node. Without `boot`, only the engine can do this, because it holds the node's link interfaces. */
+  readonly 'turn-on': {
+    readonly node: string;
+    readonly boot?: ContainerBoot;
+  };
+
+  /** Makes sure that FRR has loaded its configuration in a node that has booted again. */
+  readonly 'complete-frr-boot': {
+    readonly node: NodeRef;
+    /** The checksum of the running configuration before the run. */
+    readonly checksum: string;
+  };
+
+  /** Gives the port of a VM its carrier back. */
+  readonly 'vm-link-up': {
+    readonly node: NodeRef;
+    readonly tap: string;
+  };
+
+  /** Starts or unpauses a container through Docker. */
+  readonly container: {
+    readonly node: string;
+    readonly container: ContainerRef;
+    /** The state to restore. */
+    readonly want: 'started' | 'unpaused';
+  };
+
+  /** Removes every container and network with the label 'chaos-run=<id>'. */
+  readonly 'remove-containers': {
+    readonly docker: string;
+    readonly label: string;
+  };
+
+  /** Removes a lab that containerlab deployed for the run, or any part of it. */
+  readonly 'destroy-lab': {
+    readonly docker: string;
+    readonly lab: string;
+    /** The run's lab directory. Its containers carry this path in a label, unlike another lab with the same name. */
+    readonly directory: string;
+    /** The management network, unless it existed before the run. */
+    readonly network: string | null;
+    readonly otherNetworks?: readonly string[];
+    /** The host bridges that the run creates. The MAC address tells them from a later bridge with the same name. */
+    readonly bridges: readonly { readonly name: string; readonly mac: string }[];
+    /** The host's interfaces before the run. */
+    readonly interfaces: readonly string[];
+    /** The lab's nodes, whose names are part of the names of some host interfaces. */
+    readonly nodes: readonly string[];
+    /** The values that containerlab overwrites, by path. */
+    readonly sysctls: Readonly<Record<string, string>>;
+  };
+
+  /** Removes a run's directories recursively. Each name must start with chaos- or clab-chaos-. */
+  readonly 'remove-directories': {
+    readonly paths: readonly string[];
+  };
+
+  /** Removes a cgroup from every hierarchy after its processes have exited. Its name must start with chaos-. */
+  readonly 'remove-control-group': {
+    readonly name: string;
+  };
+
+  /** Removes the records that a ledger's clients wrote to a database that outlives the run. */
+  readonly 'remove-records': {
+    readonly store: DatabaseName;
+    /** The name under which the records are stored. */
+    readonly ledger: string;
+    readonly port: number;
+    /**
+     * Every member holds the records, and at least one accepts writes. `addresses` lists where a member may be listening.
+     */
+    readonly members: readonly {
+      readonly node: NodeRef;
+      readonly addresses: readonly string[];
+      /** Default: the action's `port`. */
+      readonly port?: number;
+      readonly logins?: readonly StoreLogin[];
+      /** The addresses that are known to require TLS. */
+      readonly tlsAddresses?: readonly string[];
+      /** The journal has only the paths, and never a private key. */
+      readonly certificate?: CertificateFiles & { readonly node: NodeRef };
+    }[];
+  };
 }
 
 export interface TerminatedProgram {
@@ -72,26 +271,6 @@ export interface NodeRef {
   readonly container?: ContainerRef;
 }
 
-/** Runs a command in a node. */
-interface RunCommandAction {
-  readonly do: 'run';
-  readonly node: NodeRef;
-  readonly argv: readonly string[];
-  /** The expected exit code. */
-  readonly rc: number;
-  /** The success message for the user. Defaults to the command and its output. */
-  readonly shown?: string;
-  /**
-   * A snapshot of the state before the change. If the snapshot command prints the same output again, there is nothing
-   * to undo.
-   */
-  readonly look?: CommandSnapshot;
-  /** The fallback command. It runs if the state still differs from the snapshot after `argv`. Requires `look.of`. */
-  readonly otherwise?: readonly string[];
-  /** The name of the program that should be running afterwards (`comm` in proc(5)). */
-  readonly starts?: string;
-}
-
 /** A read-only command and its output before a change. It is used to check whether the change was reverted. */
 export interface CommandSnapshot {
   readonly argv: readonly string[];
@@ -109,69 +288,11 @@ export interface CommandSnapshot {
   readonly only?: readonly string[];
 }
 
-/** Resumes frozen processes. */
-interface ResumeAction {
-  readonly do: 'go-on';
-  readonly processes: readonly ProcessRef[];
-  /** The freezer cgroup, which is then removed. Null if the processes were stopped with SIGSTOP. */
-  readonly group: FrozenCgroup | null;
-}
-
 export interface FrozenCgroup {
   /** The freezer cgroup, relative to each of the `homes`. */
   readonly directory: string;
   /** The original cgroup directory of each process. */
   readonly homes: readonly (readonly [pid: number, directory: string])[];
-}
-
-/** Stops the strace that chaos attached to these processes. */
-interface DetachTracerAction {
-  readonly do: 'untrace';
-  readonly processes: readonly ProcessRef[];
-}
-
-/** Restores the soft address space limit of a process: a number of bytes, or 'unlimited'. */
-interface RestoreLimitAction {
-  readonly do: 'address-space';
-  readonly node: string;
-  readonly process: ProcessRef;
-  readonly limit: string;
-}
-
-/** Restores or removes a file in a node. */
-interface RestoreFileAction {
-  readonly do: 'file';
-  readonly node: NodeRef;
-  readonly path: string;
-  /** The original content, or null if the file did not exist. */
-  readonly base64: string | null;
-  /** The directories created for the file, innermost first. They are removed if empty. */
-  readonly made: readonly string[];
-  /**
-   * Interim content. `text` is written to the file and left there for `ms` milliseconds before the file is restored.
-   * This is for readers that do not notice when a file is removed.
-   */
-  readonly meanwhile?: { readonly text: string; readonly ms: number };
-  /** A daemon to reload with SIGHUP. */
-  readonly reload?: { readonly service: string; readonly process: ProcessRef | null };
-  /** The success message for the user. Defaults to the file's size and checksum. */
-  readonly shown?: string;
-}
-
-/** Restores the size of a tmpfs. */
-interface RestoreSizeAction {
-  readonly do: 'size';
-  readonly node: NodeRef;
-  /** The path to show in messages. */
-  readonly path: string;
-  /** The mount point. */
-  readonly at: string;
-  readonly bytes: number;
-  /**
-   * The mount namespace that contains the mount point. Filesystems in the engine's namespace disappear when the engine
-   * exits.
-   */
-  readonly in: 'node' | 'engine';
 }
 
 /** Network configuration of a node, as base64 rtnetlink(7) messages without their netlink headers. */
@@ -194,77 +315,6 @@ export interface SavedNetwork {
   readonly replacesRoutes?: true;
 }
 
-/** Brings up an interface. In the journals of earlier releases, it also has the configuration to restore. */
-interface RestoreInterfaceAction extends Partial<SavedNetwork> {
-  readonly do: 'interface-up';
-  readonly node: NodeRef;
-  readonly interface: string;
-  readonly index: number;
-  /** If false, the interface stays down. */
-  readonly wasUp: boolean;
-}
-
-/** Restores the configuration that the kernel deleted when an interface went down or lost carrier. */
-interface RepairNetworkAction extends SavedNetwork {
-  readonly do: 'repair-network';
-  readonly node: NodeRef;
-  readonly interface: string;
-}
-
-/** Adds deleted kernel routes again. */
-interface RestoreRoutesAction extends SavedNetwork {
-  readonly do: 'restore-routes';
-  readonly node: NodeRef;
-  readonly prefix: string;
-}
-
-/** Removes an nftables table from a node. */
-interface RemoveTableAction {
-  readonly do: 'remove-table';
-  readonly node: NodeRef;
-  /** The family and name, such as 'inet chaos-dns-53053'. */
-  readonly table: string;
-}
-
-/** Removes a qdisc that chaos added to a node's interface. A qdisc with another handle is left alone. */
-interface RemoveQdiscAction {
-  readonly do: 'remove-qdisc';
-  readonly node: NodeRef;
-  readonly interface: string;
-  /** In kernel format: the major number times 0x10000. */
-  readonly handle: number;
-  /** TC_ROOT, or TC_CLSACT for a clsact qdisc. */
-  readonly parent: number;
-  /** The interface's original queue length, in packets. The kernel increases it from 0 when a qdisc is added. */
-  readonly queueLength?: number;
-}
-
-/** Lets tc redirect the frames of a VM's tap devices again, and removes the table that has forwarded them. */
-interface RestoreTapsAction {
-  readonly do: 'restore-taps';
-  readonly node: NodeRef;
-  readonly taps: readonly string[];
-  /** The family and name. */
-  readonly table: string;
-}
-
-/**
- * Starts a daemon that chaos manages. Only the engine can do this, because it knows the command and watches for the
- * exit.
- */
-interface StartServiceAction {
-  readonly do: 'start-service';
-  readonly node: string;
-  readonly service: string;
-}
-
-/** Starts programs in a node as they were originally started, unless they are already running. */
-interface StartProgramsAction {
-  readonly do: 'start-programs';
-  readonly node: NodeRef;
-  readonly programs: readonly ProgramRef[];
-}
-
 /** A program that ran in a node, with the data from /proc that is needed to restart it. */
 export interface ProgramRef {
   readonly command: string;
@@ -273,13 +323,6 @@ export interface ProgramRef {
   readonly env: readonly string[];
   /** The working directory. */
   readonly directory: string;
-}
-
-/** Powers on a node. Without `boot`, only the engine can do this, because it holds the node's link interfaces. */
-interface PowerOnAction {
-  readonly do: 'turn-on';
-  readonly node: string;
-  readonly boot?: ContainerBoot;
 }
 
 /** The data with which any process can boot a container of an existing lab again. */
@@ -306,91 +349,3 @@ interface ManagementEndpoint {
   readonly Aliases?: string[] | undefined;
   readonly DriverOpts?: Record<string, string> | undefined;
 }
-
-/** Makes sure that FRR has loaded its configuration in a node that has booted again. */
-interface CompleteFrrBootAction {
-  readonly do: 'complete-frr-boot';
-  readonly node: NodeRef;
-  /** The checksum of the running configuration before the run. */
-  readonly checksum: string;
-}
-
-/** Gives the port of a VM its carrier back. */
-interface RestoreVmLinkAction {
-  readonly do: 'vm-link-up';
-  readonly node: NodeRef;
-  readonly tap: string;
-}
-
-/** Starts or unpauses a container through Docker. */
-interface RestoreContainerAction {
-  readonly do: 'container';
-  readonly node: string;
-  readonly container: ContainerRef;
-  /** The state to restore. */
-  readonly want: 'started' | 'unpaused';
-}
-
-/** Removes every container and network with the label 'chaos-run=<id>'. */
-interface RemoveContainersAction {
-  readonly do: 'remove-containers';
-  readonly docker: string;
-  readonly label: string;
-}
-
-/** Removes a lab that containerlab deployed for the run, or any part of it. */
-interface DestroyLabAction {
-  readonly do: 'destroy-lab';
-  readonly docker: string;
-  readonly lab: string;
-  /** The run's lab directory. Its containers carry this path in a label, unlike another lab with the same name. */
-  readonly directory: string;
-  /** The management network, unless it existed before the run. */
-  readonly network: string | null;
-  readonly otherNetworks?: readonly string[];
-  /** The host bridges that the run creates. The MAC address tells them from a later bridge with the same name. */
-  readonly bridges: readonly { readonly name: string; readonly mac: string }[];
-  /** The host's interfaces before the run. */
-  readonly interfaces: readonly string[];
-  /** The lab's nodes, whose names are part of the names of some host interfaces. */
-  readonly nodes: readonly string[];
-  /** The values that containerlab overwrites, by path. */
-  readonly sysctls: Readonly<Record<string, string>>;
-}
-
-/** Removes a run's directories recursively. Each name must start with chaos- or clab-chaos-. */
-interface RemoveDirectoriesAction {
-  readonly do: 'remove-directories';
-  readonly paths: readonly string[];
-}
-
-/** Removes a cgroup from every hierarchy after its processes have exited. Its name must start with chaos-. */
-interface RemoveCgroupAction {
-  readonly do: 'remove-control-group';
-  readonly name: string;
-}
-
-/** Removes the records that a ledger's clients wrote to a database that outlives the run. */
-interface RemoveRecordsAction {
-  readonly do: 'remove-records';
-  readonly store: DatabaseName;
-  /** The name under which the records are stored. */
-  readonly ledger: string;
-  readonly port: number;
-  /**
-   * Every member holds the records, and at least one accepts writes. `addresses` lists where a member may be listening.
-   */
-  readonly members: readonly {
-    readonly node: NodeRef;
-    readonly addresses: readonly string[];
-    /** Default: the action's `port`. */
-    readonly port?: number;
-    readonly logins?: readonly StoreLogin[];
-    /** The addresses that are known to require TLS. */
-    readonly tlsAddresses?: readonly string[];
-    /** The journal has only the paths, and never a private key. */
-    readonly certificate?: CertificateFiles & { readonly node: NodeRef };
-  }[];
-}
-
-export type UndoActionOf<Name extends UndoAction['do']> = Extract<UndoAction, { readonly do: Name }>;

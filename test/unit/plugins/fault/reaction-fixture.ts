@@ -1,10 +1,10 @@
 import { ReactionMonitor } from '../../../../src/experiment/engine/timeline/reaction-monitor.ts';
 import type { ReactionCounts } from '../../../../src/plugins/fault/reaction.ts';
-import type { NeighborMessage } from '../../../../src/base/linux/rtnetlink/neighbor.ts';
 import type { StartedLab } from '../../../../src/lab/drivers/lab.ts';
 import type { Topology } from '../../../../src/model/topology/topology.ts';
 import type { PlannedStep } from '../../../../src/experiment/plan/plan.ts';
 import type { WireDirection } from '../../../../src/model/desired-state/desired-effect.ts';
+import type { NeighborMessage } from '../../../../src/base/net/neighbor-message.ts';
 import { lab, S } from '../observe/two-site-lab.ts';
 
 /**
