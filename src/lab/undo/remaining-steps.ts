@@ -3,10 +3,7 @@ import type { JournalEntry } from './journal.ts';
 import type { UndoAction } from './undo-action.ts';
 
 /** A journal step that has not been undone. */
-export interface RemainingUndoStep {
-  readonly id: number;
-  readonly owner: string;
-  readonly about: string;
+export interface RemainingUndoStep extends Pick<JournalEntry, 'id' | 'owner' | 'about'> {
   readonly undo: UndoAction;
   /**
    * Whether the change completed and its undo has not started. Otherwise it is unknown whether there is anything to

@@ -16,13 +16,6 @@ export interface UnderlyingPort {
   readonly location: LanLocation;
 }
 
-interface InterfaceStackEntry {
-  readonly ifindex: number | undefined;
-  readonly lowerIfindex: number;
-  readonly vlan: number | null;
-  readonly master: string | null;
-}
-
 /** The maximum depth of stacked interfaces to search. It covers a VLAN in a VLAN on a bond, with some margin. */
 const MAX_STACK_DEPTH = 6;
 
@@ -33,7 +26,8 @@ const MAX_STACK_DEPTH = 6;
 export class LanLocator {
   readonly #lanByLink: ReadonlyMap<string, number>;
   readonly #lanByEndpoint = new Map<string, number>();
-  readonly #interfaces = new Map<string, Map<string, InterfaceStackEntry>>();
+  /** The last report of each existing interface, by node and name. */
+  protected readonly links = new Map<string, Map<string, LinkObservation>>();
 
   constructor(topology: Topology) {
     this.#lanByLink = getLanIndexByLink(topology);
@@ -44,13 +38,9 @@ export class LanLocator {
   }
 
   onLink(link: LinkObservation): void {
-    const interfaces = getOrCreate(this.#interfaces, link.node, () => new Map());
-    if (link.gone) {
-      interfaces.delete(link.interface);
-      return;
-    }
-    const { ifindex, lower = 0, vlan = null, bridge: master = null } = link;
-    interfaces.set(link.interface, { ifindex, lowerIfindex: lower, vlan, master });
+    const interfaces = getOrCreate(this.links, link.node, () => new Map());
+    if (link.gone) interfaces.delete(link.interface);
+    else interfaces.set(link.interface, link);
   }
 
   locateFrame({ link, vlans }: ControlFrame): LanLocation {
@@ -71,20 +61,21 @@ export class LanLocator {
    * master.
    */
   listByMaster(node: string, master: string | null): readonly string[] {
-    const interfaces = [...(this.#interfaces.get(node) ?? [])];
-    return interfaces.filter(([, each]) => each.master === master).map(([name]) => name);
+    const interfaces = [...(this.links.get(node) ?? [])];
+    return interfaces.filter(([, each]) => (each.bridge ?? null) === master).map(([name]) => name);
   }
 
   #findPortsBelow(node: string, name: string, vlans: readonly number[], depth: number): readonly UnderlyingPort[] {
     const lan = this.#lanByEndpoint.get(`${node}:${name}`);
     if (lan !== undefined) return [{ interface: name, location: formatLocation(lan, vlans) }];
-    const interfaces = this.#interfaces.get(node);
-    const stackEntry = interfaces?.get(name);
-    if (interfaces === undefined || stackEntry === undefined || depth === 0) return [];
+    const interfaces = this.links.get(node);
+    const link = interfaces?.get(name);
+    if (interfaces === undefined || link === undefined || depth === 0) return [];
+    const { lower = 0, vlan = null } = link;
     const lowerInterfaces = [...interfaces].filter(([, each]) =>
-      stackEntry.lowerIfindex === 0 ? each.master === name : each.ifindex === stackEntry.lowerIfindex,
+      lower === 0 ? each.bridge === name : each.ifindex === lower,
     );
-    const tags = stackEntry.vlan === null ? vlans : [stackEntry.vlan, ...vlans];
+    const tags = vlan === null ? vlans : [vlan, ...vlans];
     return lowerInterfaces.flatMap(([each]) => this.#findPortsBelow(node, each, tags, depth - 1));
   }
 }

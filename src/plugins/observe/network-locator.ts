@@ -22,7 +22,6 @@ const INTERFACE_PREFIX = '~';
 export class NetworkLocator extends LanLocator {
   /** Increases whenever two networks are joined. */
   joinCount = 0;
-  readonly #links = new Map<string, Map<string, LinkObservation>>();
   readonly #networks = new Map<string, string>();
   readonly #domains = new Map<string, string>();
   readonly #bridgedPorts = new Map<string, Set<string>>();
@@ -33,15 +32,12 @@ export class NetworkLocator extends LanLocator {
   }
 
   override onLink(link: LinkObservation): void {
-    super.onLink(link);
     const { node } = link;
-    const links = getOrCreate(this.#links, node, () => new Map());
-    const before = links.get(link.interface);
-    if (link.gone) links.delete(link.interface);
-    else links.set(link.interface, link);
+    const before = this.links.get(node)?.get(link.interface);
+    super.onLink(link);
     if (link.gone || (before !== undefined && formatStack(before) === formatStack(link))) return;
     this.#nodesByNetwork = undefined;
-    for (const { interface: name, isVrf, vni, bridge, portState } of links.values()) {
+    for (const { interface: name, isVrf, vni, bridge, portState } of this.links.get(node)!.values()) {
       if (isVrf) continue;
       const key = toInterfaceKey(node, name);
       const ports = this.getUnderlyingPorts(node, name);
@@ -94,7 +90,7 @@ export class NetworkLocator extends LanLocator {
   listNodes(network: NetworkId): readonly string[] {
     if (this.#nodesByNetwork === undefined) {
       this.#nodesByNetwork = new Map();
-      for (const [node, links] of this.#links) {
+      for (const [node, links] of this.links) {
         for (const { interface: name, isVrf } of links.values()) {
           if (isVrf) continue;
           getOrCreate(this.#nodesByNetwork, this.locateNetwork(node, name), () => new Set()).add(node);

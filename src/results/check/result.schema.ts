@@ -59,3 +59,14 @@ export const randomEffectSchema = z.strictObject({
     .describe('The probability that it hit no packet. It is 0 or 1 for loss and duplication, which are counted.'),
   isRequired: z.boolean().describe('True if a miss prevents a pass, as for a burst loss without `may-be-idle`.'),
 });
+
+/** Whether the host was fast enough for a valid run. */
+export const hostAxisSchema = z.strictObject({
+  outcome: z
+    .enum(['valid', 'spoiled', 'unknown'])
+    .describe('`spoiled` means that a host problem made the run invalid.'),
+  problems: z.array(z.string()),
+  stalledMs: z.number(),
+  lateMaxMs: z.number(),
+  lateCount: z.int(),
+});

@@ -4,7 +4,13 @@ import type { BetterDirection } from '../../input/scenario/schema/schema-check.t
 import type { TimeSpan } from '../../base/collections/time-span.ts';
 import type { Stored } from '../../base/collections/stored.ts';
 import type { Doubt } from './doubt.ts';
-import type { claimSchema, measureStatusSchema, randomEffectSchema, verificationSchema } from './result.schema.ts';
+import type {
+  claimSchema,
+  hostAxisSchema,
+  measureStatusSchema,
+  randomEffectSchema,
+  verificationSchema,
+} from './result.schema.ts';
 
 /**
  * The evaluated result of a run, from which all reports are built. It has four independent parts, called axes: the
@@ -221,14 +227,7 @@ export interface FaultResult {
 export type VerificationResult = Stored<typeof verificationSchema>;
 
 /** Whether the host was fast enough for a valid run. */
-export interface HostAxis {
-  /** 'spoiled' means that a host problem invalidated the run. */
-  readonly outcome: 'valid' | 'spoiled' | 'unknown';
-  readonly problems: readonly string[];
-  readonly stalledMs: number;
-  readonly lateMaxMs: number;
-  readonly lateCount: number;
-}
+export type HostAxis = Stored<typeof hostAxisSchema>;
 
 export interface CleanupAxis {
   readonly outcome: 'clean' | 'not-clean' | 'unknown';

@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import { worstCaseSchema } from '../../experiment/run-file/worst-case.schema.ts';
-import { claimSchema, measureStatusSchema, randomEffectSchema, verificationSchema } from '../check/result.schema.ts';
+import {
+  claimSchema,
+  hostAxisSchema,
+  measureStatusSchema,
+  randomEffectSchema,
+  verificationSchema,
+} from '../check/result.schema.ts';
 import type { PlannedComparison } from '../../experiment/plan/plan.ts';
 import { COMPARE_RELATIONS } from '../../input/scenario/schema/schema-compare.ts';
 
@@ -444,15 +450,7 @@ export const reportSchema = z
         .describe('The result of fault verification.'),
       problems: z.array(z.string()),
     }),
-    host: z.strictObject({
-      outcome: z
-        .enum(['valid', 'spoiled', 'unknown'])
-        .describe('`spoiled` means that a host problem made the run invalid.'),
-      problems: z.array(z.string()),
-      stalledMs: z.number(),
-      lateMaxMs: z.number(),
-      lateCount: z.int(),
-    }),
+    host: hostAxisSchema,
     clean: z.strictObject({
       outcome: z.enum(['clean', 'not-clean', 'unknown']),
       left: z.array(z.string()),

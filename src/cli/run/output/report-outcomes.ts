@@ -7,7 +7,6 @@ import type { Io } from '../../io.ts';
 import { readStaticPageAssets } from '../../../orchestration/runner/evaluate-run-directory.ts';
 import { findReportPath, shortenPath } from '../../../orchestration/runner/directory/run-directory.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
-import type { Report } from '../../../results/report/report.ts';
 import type { BatchPages } from '../../../results/report/batch/batch-pages.ts';
 import type { BatchProblem } from '../../../results/report/batch/batch-problems.ts';
 import { tableFileNames } from '../../../results/report/batch/batch-files.ts';
@@ -89,19 +88,15 @@ export function reportOutcomes(
 function printJson({ outcomes, rejected, batchDirectory }: BatchResults, io: Io): void {
   const finished = listFinished(outcomes);
   if (batchDirectory === undefined && outcomes.length + rejected.length > 0) {
-    for (const report of readReports(finished)) io.out(toSafeJson(report));
+    for (const { readReport } of finished) io.out(toSafeJson(readReport()));
     return;
   }
   let separator = '[';
-  for (const report of readReports(finished)) {
-    io.out(`${separator}${toSafeJson([report]).slice('['.length, -'\n]\n'.length)}`);
+  for (const { readReport } of finished) {
+    io.out(`${separator}${toSafeJson([readReport()]).slice('['.length, -'\n]\n'.length)}`);
     separator = ',';
   }
   io.out(finished.length === 0 ? '[]\n' : '\n]\n');
-}
-
-function* readReports(runs: readonly FinishedOutcome[]): Generator<Report, void> {
-  for (const { readReport } of runs) yield readReport();
 }
 
 export function writeJunit(path: string, parts: Iterable<string>, io: Pick<Io, 'err'>): void {

@@ -1,6 +1,7 @@
 import { sumBy } from '../../../base/collections/lists.ts';
 import { getEndpointMac, type Topology } from '../../../model/topology/topology.ts';
 import type { WireDirection } from '../../../model/desired-state/desired-effect.ts';
+import { collectReachable } from '../../../base/collections/reachable.ts';
 
 /** A blocked link direction. With `sources`, only frames from these MAC addresses are blocked. */
 export type BlockedDirection = WireDirection & { readonly sources?: readonly string[] };
@@ -121,16 +122,8 @@ export class Reachability {
     isBlocked: (key: string) => boolean,
     direction: 'forward' | 'reverse' = 'forward',
   ): ReadonlySet<number> {
-    const reached = new Set([from]);
-    const pending = [from];
-    for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-      for (const { to, [direction]: key } of this.#edges[node] ?? []) {
-        if (reached.has(to) || isBlocked(key)) continue;
-        reached.add(to);
-        pending.push(to);
-      }
-    }
-    return reached;
+    const isOpen = (edge: GraphEdge): boolean => !isBlocked(edge[direction]);
+    return collectReachable([from], (node) => (this.#edges[node] ?? []).filter(isOpen).map(({ to }) => to));
   }
 
   /**

@@ -1,13 +1,7 @@
+import type { Problem } from '../../../base/errors/chaos-error.ts';
+
 /** The optional details of an error message. */
-export interface ProblemDetails {
-  /** See `Problem.reason`. */
-  readonly reason?: string | undefined;
-  readonly expected?: string | undefined;
-  /** The most similar valid name or value, for a "did you mean" suggestion. */
-  readonly near?: string | undefined;
-  /** How to fix the problem. */
-  readonly hint?: string | undefined;
-}
+export type ProblemDetails = { readonly [Key in 'reason' | 'expected' | 'near' | 'hint']?: Problem[Key] | undefined };
 
 /** An error at an offset in an expression's text. The caller that knows the file adds the line and column. */
 export class ExpressionError extends Error {

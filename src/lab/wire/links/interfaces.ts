@@ -3,14 +3,9 @@ import type { LinkMessage, LinkStack } from '../../../base/linux/rtnetlink/link.
 import type { LinkNamespaceReport } from '../link-namespace.ts';
 
 /** The state of one interface in one namespace. */
-export interface InterfaceState {
-  readonly index: number;
-  readonly name: string;
-  readonly adminUp: boolean;
-  readonly carrier: boolean;
+export interface InterfaceState extends Pick<LinkMessage, 'index' | 'name' | 'adminUp' | 'carrier' | 'portState'> {
   readonly mac: string;
   readonly masterIndex: number;
-  readonly portState: number | null;
   readonly stack: LinkStack;
 }
 

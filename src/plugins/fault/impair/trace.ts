@@ -8,13 +8,8 @@ import { textOrMap } from '../wire/text-or-map.ts';
 import { formatCount } from '../../../base/text/format.ts';
 
 /** One row of a trace. It applies from `atNs`, relative to the start of the trace, until the next row. */
-export interface TraceRow {
+export interface TraceRow extends Pick<Impairment, 'delayNs' | 'jitterNs' | 'lossRatio' | 'rateBitPerSec'> {
   readonly atNs: number;
-  readonly delayNs?: number;
-  readonly jitterNs?: number;
-  /** From 0 to 1. */
-  readonly lossRatio?: number;
-  readonly rateBitPerSec?: number;
 }
 
 /** A time series of delay, jitter, loss and rate values from a CSV file, which the `impair` fault replays on a link. */

@@ -1,3 +1,5 @@
+import type { PageHeader } from '../html/page-header.ts';
+
 // The description of a text output. All its strings are plain text, which the renderer of each format escapes.
 
 export type DocumentFormat = 'terminal' | 'markdown' | 'html';
@@ -11,20 +13,12 @@ export interface Document {
   readonly footer?: readonly Field[];
 }
 
-export interface Headline {
-  /** The subject of a page, such as the name of a scenario. */
-  readonly title: string;
-  /** The description of the subject, which only HTML shows. */
-  readonly about?: string;
+/** A terminal leaves out `facts`, and only HTML shows `about`. */
+export interface Headline extends Omit<PageHeader, 'kind'> {
   readonly outcome: Status;
-  /** Replaces a label such as 'Pass'. */
-  readonly label?: string;
   readonly answer: string;
   /** Replaces the label and the answer in a terminal. */
   readonly line?: string;
-  readonly notes?: readonly string[];
-  /** Background such as the date, which a terminal leaves out. */
-  readonly facts?: readonly string[];
 }
 
 export type Inline = string | Link | Badge | Figure | readonly Inline[];

@@ -129,8 +129,7 @@ function describeLink({ rateBitPerSec, properties }: TopologyLink): string {
 
 /** Returns 'a, b and c', or 'a, b, c and 7 more'. */
 export function abbreviate(items: readonly string[]): string {
-  const rest = items.length - MAX_NAMED + 1;
-  return formatList(items.length > MAX_NAMED ? [...items.slice(0, MAX_NAMED - 1), `${rest} more`] : items);
+  return formatList(items, items.length > MAX_NAMED ? MAX_NAMED - 1 : MAX_NAMED);
 }
 
 function describeOutage(cases: readonly ScheduledCase[]): string {
