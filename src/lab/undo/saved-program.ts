@@ -1,9 +1,9 @@
-import { readFileSync, readSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { withFile } from '../../base/linux/fs/with-file.ts';
 import { readOrDefault } from '../../base/linux/fs/read-or-default.ts';
 import { SYSTEM_PATH } from '../../base/linux/paths/system-path.ts';
 import {
+  readProcessMemory,
   readProcFile,
   readProcLink,
   readStatField,
@@ -17,6 +17,7 @@ import {
 } from '../../base/linux/process/processes.ts';
 import type { ProgramRef } from './undo-action.ts';
 import { ConfinedPath } from '../../base/linux/fs/confined-path.ts';
+import { attempt } from '../../base/errors/catch-error.ts';
 
 /** Keys of the auxiliary vector, getauxval(3). */
 const AT_UID = 11n;
@@ -156,15 +157,7 @@ function explainUnrestartable(
 
 /** The kernel puts argc at the start of the stack. Returns undefined if the memory of the process cannot be read. */
 function readOriginalArgc(pid: number): number | undefined {
-  try {
-    return withFile(`/proc/${pid}/mem`, 'r', (memory) => {
-      const argc = Buffer.alloc(4);
-      readSync(memory, argc, 0, argc.length, BigInt(readStatField(pid, STAT_START_STACK)));
-      return argc.readUInt32LE();
-    });
-  } catch {
-    return undefined;
-  }
+  return attempt(() => readProcessMemory(pid, BigInt(readStatField(pid, STAT_START_STACK)), 4).readUInt32LE());
 }
 
 /** Returns whether running argv[0] again starts the same executable. */

@@ -1,7 +1,7 @@
 import type { Topology } from '../../model/topology/topology.ts';
 import { findProbeKind } from '../probe/registry.ts';
 import type { DerivedSignalSpec } from './derived-signals.ts';
-import type { SignalSpec } from './observer.ts';
+import type { SignalSpec, WatchKind } from './observer.ts';
 import { findObserverKind } from './registry.ts';
 import { eventSignal } from './signal-builder.ts';
 
@@ -31,17 +31,28 @@ export interface SignalProducer {
 
 /** Returns all signals of a scenario in the scenario's order, observers first. They are known before the run starts. */
 export function listSignals(producers: SignalProducers): readonly SignalSpec[] {
-  const { topology, observers, probes, steps = [] } = producers;
+  const { topology, steps = [] } = producers;
+  const ofWatches = listWatches(producers).flatMap(({ id, params, derived = [], watchKind }) => [
+    ...(watchKind?.signals(id, params, topology) ?? []),
+    ...derived,
+  ]);
+  return [...ofWatches, ...buildGuardSignals(steps)];
+}
+
+/** An observer or probe of a plan, with the plug-in that defines it. */
+interface PlanWatch extends SignalProducer {
+  /** Undefined if this version of chaos does not have the plug-in that a stored plan names. */
+  readonly watchKind: WatchKind<unknown> | undefined;
+}
+
+/** Returns the observers of a plan, followed by its probes. */
+export function listWatches({
+  observers,
+  probes,
+}: Pick<SignalProducers, 'observers' | 'probes'>): readonly PlanWatch[] {
   return [
-    ...observers.flatMap(({ id, kind, params, derived = [] }) => [
-      ...(findObserverKind(kind)?.signals(id, params, topology) ?? []),
-      ...derived,
-    ]),
-    ...probes.flatMap(({ id, kind, params, derived = [] }) => [
-      ...(findProbeKind(kind)?.signals(id, params, topology) ?? []),
-      ...derived,
-    ]),
-    ...buildGuardSignals(steps),
+    ...observers.map((observer) => ({ ...observer, watchKind: findObserverKind(observer.kind) })),
+    ...probes.map((probe) => ({ ...probe, watchKind: findProbeKind(probe.kind) })),
   ];
 }
 

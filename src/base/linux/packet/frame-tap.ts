@@ -30,7 +30,7 @@ export interface TappedFrame {
   /** The size on the wire, without the FCS. */
   readonly bytes: number;
   readonly mark: number;
-  /** The frame's size and first bytes, as a string. */
+  /** The frame's size and first bytes, as a string. Identical frames have the same key. */
   readonly key: string;
 }
 

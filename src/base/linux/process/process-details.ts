@@ -1,7 +1,8 @@
 import { constants } from 'node:os';
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readOrDefault, readTextOrEmpty } from '../fs/read-or-default.ts';
+import { withFile } from '../fs/with-file.ts';
 
 const SHELLS: readonly string[] = ['sh', 'dash', 'bash', 'ash', 'zsh', 'ksh', 'busybox'];
 
@@ -66,3 +67,12 @@ export function readEnvironment(pid: number): Readonly<Record<string, string>> {
  * before it called `exec` on one of them.
  */
 export const IDLE_PROGRAMS: readonly string[] = ['sleep', 'tail', 'cat'];
+
+/** Reads at most `length` bytes of a process's memory. */
+export function readProcessMemory(pid: number, address: number | bigint, length: number): Buffer {
+  const data = Buffer.alloc(length);
+  return data.subarray(
+    0,
+    withFile(`/proc/${pid}/mem`, 'r', (fd) => readSync(fd, data, 0, length, address)),
+  );
+}

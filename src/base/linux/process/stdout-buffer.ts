@@ -1,7 +1,5 @@
 /** Reads the text that a process has printed with C's stdio, but has not written yet. Debuggers find it in the same way. */
-import { readSync } from 'node:fs';
-import { withFile } from '../fs/with-file.ts';
-import { readProcFile, readProcLink } from './process-details.ts';
+import { readProcessMemory, readProcFile, readProcLink } from './process-details.ts';
 
 /** The addresses of the two pointers that enclose the buffered text. */
 export interface StdoutBuffer {
@@ -67,8 +65,5 @@ export function readStdoutBuffer(pid: number, { startPointer, endPointer }: Stdo
 }
 
 function readMemory(pid: number, address: number, length: number): Buffer {
-  return withFile(`/proc/${pid}/mem`, 'r', (fd) => {
-    const data = Buffer.alloc(Math.min(length, MAX_READ_BYTES));
-    return data.subarray(0, readSync(fd, data, 0, data.length, address));
-  });
+  return readProcessMemory(pid, address, Math.min(length, MAX_READ_BYTES));
 }

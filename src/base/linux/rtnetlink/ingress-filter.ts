@@ -12,12 +12,12 @@ import type { NetlinkSocket } from '../netlink/socket.ts';
 import { ERRNO, lastErrno, libcUnchecked } from '../syscall/libc.ts';
 import { getSystemCallNumber } from '../syscall/numbers.ts';
 import { decodeVeth, dumpLinks } from './link.ts';
-import { addQdisc } from './qdisc.ts';
+import { addQdisc, tcHeader } from './qdisc.ts';
 
 /** Reads and changes the tc filters of an `ingress` or `clsact` qdisc. See linux/pkt_cls.h and tc_act/tc_mirred.h. */
 
 const RTM_FILTER = { NEW: 44, DEL: 45, GET: 46 } as const;
-const HEADER = { bytes: 20, index: 4, parent: 12, protocol: 16, priority: 18 } as const;
+const HEADER = { bytes: 20, protocol: 16, priority: 18 } as const;
 const INGRESS_PARENT = 0xfffffff2;
 const EGRESS_PARENT = 0xfffffff3;
 /** See linux/bpf.h. tcx programs run at the same hooks as filters, but netlink does not list them. */
@@ -84,7 +84,7 @@ export function redirectEgress(index: number, toIndex: number): readonly Netlink
     nestedAttribute(TCA.OPTIONS, [option]),
   ];
   const action = nestedAttribute(1, encodeKind('mirred', attribute(MIRRED.PARAMS, params)));
-  const header = filterHeader(index, EGRESS_PARENT);
+  const header = tcHeader({ ifindex: index, handle: 0, parent: EGRESS_PARENT });
   header.writeUInt16BE(ETH_P_ALL, HEADER.protocol);
   const body = Buffer.concat([header, ...encodeKind('matchall', nestedAttribute(MATCHALL_ACTIONS, [action]))]);
   return [
@@ -106,7 +106,12 @@ function hasTcxProgram(index: number): boolean {
 }
 
 function dumpFilters(index: number, parent: number): NetlinkRequest {
-  return { description: 'list tc filters', type: RTM_FILTER.GET, flags: 0, body: filterHeader(index, parent) };
+  return {
+    description: 'list tc filters',
+    type: RTM_FILTER.GET,
+    flags: 0,
+    body: tcHeader({ ifindex: index, handle: 0, parent }),
+  };
 }
 
 /** Returns one entry for each action of a filter. `toIndex` is 0 unless the action is a redirect. */
@@ -147,16 +152,8 @@ export function deletePassFilter(index: number): NetlinkRequest {
 }
 
 function passFilterHeader(index: number): Buffer {
-  const header = filterHeader(index, INGRESS_PARENT);
+  const header = tcHeader({ ifindex: index, handle: 0, parent: INGRESS_PARENT });
   header.writeUInt16BE(ETH_P_ALL, HEADER.protocol);
   header.writeUInt16LE(PASS_PRIORITY, HEADER.priority);
   return Buffer.concat([header, attribute(TCA.KIND, encodeCString('u32'))]);
-}
-
-/** Encodes a struct tcmsg. */
-function filterHeader(index: number, parent: number): Buffer {
-  const header = Buffer.alloc(HEADER.bytes);
-  header.writeInt32LE(index, HEADER.index);
-  header.writeUInt32LE(parent, HEADER.parent);
-  return header;
 }

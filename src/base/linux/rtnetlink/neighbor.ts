@@ -8,10 +8,10 @@ import { AF } from '../socket/socket-options.ts';
 
 /** Neighbor caches (ARP, IPv6 neighbor discovery) and bridge MAC tables. See rtnetlink(7) and linux/neighbour.h. */
 
-const RTM_NEIGHBOR = { NEW: 28, DEL: 29, GET: 30 } as const;
+export const RTM_NEIGHBOR = { NEW: 28, DEL: 29, GET: 30 } as const;
 export const RTNLGRP_NEIGH = 3;
 const NDA = { DST: 1, LLADDR: 2, VLAN: 5, PORT: 6, VNI: 7, MASTER: 9, NH_ID: 13 } as const;
-const NUD = { NOARP: 0x40, PERMANENT: 0x80 } as const;
+export const NUD = { NOARP: 0x40, PERMANENT: 0x80 } as const;
 const FAMILIES: readonly number[] = [AF.INET, AF.INET6, AF.BRIDGE];
 /** The layout of struct ndmsg. */
 const HEADER = { bytes: 12, family: 0, index: 4, state: 8 } as const;

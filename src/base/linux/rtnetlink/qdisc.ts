@@ -46,7 +46,7 @@ export interface QdiscSpec {
 }
 
 /** Encodes a struct tcmsg. */
-function tcHeader(location: QdiscLocation): Buffer {
+export function tcHeader(location: QdiscLocation): Buffer {
   const out = Buffer.alloc(20);
   out.writeInt32LE(location.ifindex, 4);
   out.writeUInt32LE(location.handle >>> 0, 8);

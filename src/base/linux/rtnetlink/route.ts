@@ -73,24 +73,22 @@ export interface KernelRoute extends Route {
  * handled as if it did not.
  */
 export function addThrowDefaultRoute(metric: number): NetlinkRequest {
-  const header = [AF.INET, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, ROUTE_TYPE.THROW, 0, 0, 0, 0];
-  return {
-    description: 'add a default route',
-    type: RTM_ROUTE.NEW,
-    flags: NLM_F.CREATE | NLM_F.EXCL,
-    body: Buffer.concat([Buffer.from(header), attribute(RTA.PRIORITY, encodeU32(metric))]),
-  };
+  return buildDefaultRouteRequest(AF.INET, ROUTE_TYPE.THROW, attribute(RTA.PRIORITY, encodeU32(metric)));
 }
 
 /** Builds the equivalent of `ip route add default via GATEWAY`. */
 export function addDefaultRoute(gateway: Buffer): NetlinkRequest {
   const family = gateway.length === 16 ? AF.INET6 : AF.INET;
-  const header = [family, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, ROUTE_TYPE.UNICAST, 0, 0, 0, 0];
+  return buildDefaultRouteRequest(family, ROUTE_TYPE.UNICAST, attribute(RTA.GATEWAY, gateway));
+}
+
+function buildDefaultRouteRequest(family: number, routeType: number, attributes: Buffer): NetlinkRequest {
+  const header = [family, 0, 0, 0, ROUTE_TABLE.MAIN, PROTOCOL_BOOT, 0, routeType, 0, 0, 0, 0];
   return {
     description: 'add a default route',
     type: RTM_ROUTE.NEW,
     flags: NLM_F.CREATE | NLM_F.EXCL,
-    body: Buffer.concat([Buffer.from(header), attribute(RTA.GATEWAY, gateway)]),
+    body: Buffer.concat([Buffer.from(header), attributes]),
   };
 }
 

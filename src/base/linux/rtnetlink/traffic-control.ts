@@ -1,14 +1,14 @@
 import { U32_MAX } from '../netlink/message.ts';
 import { NetlinkAttributes } from '../netlink/attributes.ts';
 import type { NetlinkSocket } from '../netlink/socket.ts';
-import { dumpQdiscs } from './qdisc.ts';
+import { dumpQdiscs, tcHeader } from './qdisc.ts';
 
 /** Finds qdiscs and tc filters that may drop or redirect frames. See tc(8) and linux/pkt_sched.h. */
 
 /** RTM_NEWQDISC to RTM_GETTFILTER. */
 export const RTM_TC = { FIRST: 36, GET_FILTER: 46, LAST: 46 } as const;
 /** The layout of struct tcmsg. */
-const HEADER = { bytes: 20, index: 4, handle: 8, parent: 12 } as const;
+const HEADER = { bytes: 20, index: 4, handle: 8 } as const;
 const TCA = { KIND: 1, OPTIONS: 2 } as const;
 /** The offset of `loss` in struct tc_netem_qopt. */
 const NETEM_LOSS_OFFSET = 8;
@@ -75,9 +75,7 @@ function isLimitTooSmall(kind: string, qdisc: NetlinkAttributes): boolean {
 }
 
 function hasFilter(socket: NetlinkSocket, index: number, parent: number): boolean {
-  const body = Buffer.alloc(HEADER.bytes);
-  body.writeInt32LE(index, HEADER.index);
-  body.writeUInt32LE(parent, HEADER.parent);
+  const body = tcHeader({ ifindex: index, handle: 0, parent });
   const request = { description: 'list tc filters', type: RTM_TC.GET_FILTER, flags: 0, body };
   return socket.dump(request, () => true).length > 0;
 }

@@ -1,13 +1,12 @@
 import { formatAddress } from '../../../base/net/ip-address.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { decodeAttributes, NLM_F, type NetlinkRequest } from '../../../base/linux/netlink/message.ts';
+import { NUD, RTM_NEIGHBOR } from '../../../base/linux/rtnetlink/neighbor.ts';
 import { dumpBodies, isIpMessage, pickAttributes } from './messages.ts';
 
 /** From linux/neighbour.h. */
-const RTM_NEIGHBOR = { NEW: 28, GET: 30 } as const;
 const HEADER = { bytes: 12, index: 4, state: 8, flags: 10, type: 11 } as const;
 const NDA = { DST: 1, LLADDR: 2, PROTOCOL: 12 } as const;
-const NUD = { NOARP: 0x40, PERMANENT: 0x80 } as const;
 const NTF = { PROXY: 0x08, EXT_LEARNED: 0x10 } as const;
 const RTN_UNICAST = 1;
 

@@ -12,15 +12,10 @@ import type { DelaySample } from './estimators.ts';
 import { expectedBlockedDelay } from './netem-delay.ts';
 import { TIMER_LATENESS_NS } from '../queue/qdisc-tree.ts';
 import { BAND_MASK } from '../../../model/desired-state/steering.ts';
+import type { TappedFrame } from '../../../base/linux/packet/frame-tap.ts';
 
 /** A frame that was captured when it left a link direction. */
-export interface FrameDeparture {
-  readonly tNs: number;
-  /** Derived from the frame's first bytes, so identical frames have the same key. */
-  readonly key: string;
-  readonly bytes: number;
-  readonly mark: number;
-}
+export type FrameDeparture = Pick<TappedFrame, 'tNs' | 'key' | 'bytes' | 'mark'>;
 
 /** A period, and the expected timing of the frames that entered during it. */
 export interface TransitEpoch {

@@ -3,8 +3,8 @@ import { getOwn } from '../../../base/collections/maps.ts';
 import type { Plan } from '../../../experiment/plan/plan.ts';
 import { toYesNoLabel } from '../../../plugins/observe/signal-label.ts';
 import { getSignalName } from '../../../plugins/observe/signal-preference.ts';
+import { listWatches } from '../../../plugins/observe/signals.ts';
 import { getSignalOwner } from '../../check/log/signal-history.ts';
-import { listWatches } from '../plan-watches.ts';
 import type { BooleanWords } from './page-data.ts';
 
 export interface RowLabel {

@@ -5,7 +5,7 @@ import type { TimeSpan } from '../../../../base/collections/time-span.ts';
 import { getOwn } from '../../../../base/collections/maps.ts';
 import type { DiagramSignal } from '../../../../plugins/observe/diagram-signals.ts';
 import type { Plan } from '../../../../experiment/plan/plan.ts';
-import { listWatches } from '../../plan-watches.ts';
+import { listWatches } from '../../../../plugins/observe/signals.ts';
 import { limitSteps, getLaneSteps } from '../lanes.ts';
 import type { PageLane } from '../page-data.ts';
 import type { OverlayStateTable, PageOverlay } from './network-data.ts';
