@@ -5,8 +5,8 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { withFile } from '../../base/linux/fs/with-file.ts';
 import { catchError } from '../../base/errors/catch-error.ts';
 import { unique } from '../../base/collections/lists.ts';
-import { readTextOrEmpty } from '../../base/linux/fs/read-or-default.ts';
 import { readArgv, isAlive, readProcess, sendSignal } from '../../base/linux/process/processes.ts';
+import { readStatusField } from '../../base/linux/process/process-details.ts';
 import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-action.ts';
 
 const DETACH_TIMEOUT_MS = 5000;
@@ -80,8 +80,7 @@ function isChaosTracer(pid: number): boolean {
 
 /** Returns the PID of a process's tracer, or 0 if it has none (proc(5)). */
 export function readTracerPid({ pid }: Pick<ProcessRef, 'pid'>): number {
-  const status = readTextOrEmpty(`/proc/${pid}/status`);
-  return Number(/^TracerPid:\s*(\d+)$/mu.exec(status)?.[1] ?? 0);
+  return Number(readStatusField(pid, 'TracerPid')[0] ?? 0);
 }
 
 export function restoreAddressSpaceLimit({ node, process: target, limit }: UndoActionOf<'address-space'>): string {

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { readOrDefault } from '../../base/linux/fs/read-or-default.ts';
 import { SYSTEM_PATH } from '../../base/linux/paths/system-path.ts';
 import {
+  isInSignalMask,
   readProcessMemory,
   readProcFile,
   readProcLink,
@@ -72,14 +73,9 @@ export function saveProgram(processInfo: ProcessInfo, initPid: number | null): S
     ...program,
     ...(user !== undefined && { user }),
     output: [findOutputPath(processInfo, 1, root), findOutputPath(processInfo, 2, root)],
-    ...(ignoresHangup(pid) && { ignoresHangup: true }),
+    ...(isInSignalMask(pid, 'SigIgn', 'SIGHUP') && { ignoresHangup: true }),
     ...(cannotRestartReason !== undefined && { unknown: cannotRestartReason }),
   };
-}
-
-/** Returns whether the process ignores SIGHUP, as after nohup(1). SIGHUP is the lowest bit of the mask. */
-function ignoresHangup(pid: number): boolean {
-  return (BigInt(`0x${readStatusField(pid, 'SigIgn')[0] ?? '0'}`) & 1n) === 1n;
 }
 
 /**

@@ -62,7 +62,7 @@ export class LanLocator {
    */
   listByMaster(node: string, master: string | null): readonly string[] {
     const interfaces = [...(this.links.get(node) ?? [])];
-    return interfaces.filter(([, each]) => (each.bridge ?? null) === master).map(([name]) => name);
+    return interfaces.filter(([, each]) => each.bridge === master).map(([name]) => name);
   }
 
   #findPortsBelow(node: string, name: string, vlans: readonly number[], depth: number): readonly UnderlyingPort[] {
@@ -71,7 +71,7 @@ export class LanLocator {
     const interfaces = this.links.get(node);
     const link = interfaces?.get(name);
     if (interfaces === undefined || link === undefined || depth === 0) return [];
-    const { lower = 0, vlan = null } = link;
+    const { lower, vlan } = link;
     const lowerInterfaces = [...interfaces].filter(([, each]) =>
       lower === 0 ? each.bridge === name : each.ifindex === lower,
     );

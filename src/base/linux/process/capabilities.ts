@@ -1,15 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { LauncherCall } from './launcher.ts';
-import { readStatusField } from './process-details.ts';
+import { readStatusMask } from './process-details.ts';
 
 export const CAP_SYS_TIME = 25;
 const PR_CAPBSET_DROP = 24;
 const CAPABILITY_VERSION_3 = 0x20080522;
-
-/** Returns the bounding or the permitted set of a process as a bit mask (capabilities(7)). */
-export function readCapabilities(pid: number, set: 'CapBnd' | 'CapPrm'): bigint {
-  return BigInt(`0x${readStatusField(pid, set)[0] ?? '0'}`);
-}
 
 /** Returns the call that removes a capability from the bounding set, so that no later program can have it. */
 export function dropCapability(capability: number): LauncherCall {
@@ -23,7 +18,7 @@ export function listPrivilegeCalls(
 ): readonly LauncherCall[] {
   const lastCapability = Number(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8'));
   const dropped = [...Array(lastCapability + 1).keys()].filter((bit) => ((bounding >> BigInt(bit)) & 1n) === 0n);
-  const kept = uid === 0 ? bounding & readCapabilities(process.pid, 'CapPrm') : 0n;
+  const kept = uid === 0 ? bounding & readStatusMask(process.pid, 'CapPrm') : 0n;
   // The effective, permitted and inheritable sets, first for the low capabilities and then for the high ones.
   const sets = Uint32Array.from(
     [kept & 0xffffffffn, kept >> 32n].flatMap((half) => [half, half, 0n]),

@@ -9,10 +9,10 @@ import { libc } from '../syscall/libc.ts';
 import { inNamespaces } from '../syscall/namespaces.ts';
 import { cgroupAncestry } from './cgroup-limits.ts';
 import { buildLauncher, listProgramPaths, type LauncherCall } from './launcher.ts';
-import { readProcFile, readProcLink, readStatusField } from './process-details.ts';
+import { readProcFile, readProcLink, readStatusField, readStatusMask } from './process-details.ts';
 import { isAlive, readProcess, type ProcessInfo } from './processes.ts';
 import { resolveProcessOwner, spawnInCurrentNamespaces, type NodeSpawnOptions } from './spawn.ts';
-import { CAP_SYS_TIME, listPrivilegeCalls, readCapabilities } from './capabilities.ts';
+import { CAP_SYS_TIME, listPrivilegeCalls } from './capabilities.ts';
 
 /** The user namespace is last, because joining it gives up the right to join the others. */
 const LAUNCHER_NAMESPACES = ['cgroup', 'ipc', 'uts', 'time', 'mnt', 'user'];
@@ -130,7 +130,7 @@ function listRestrictionCalls(
   gid: number,
   canSetClock: boolean,
 ): readonly LauncherCall[] {
-  const bounding = readCapabilities(initPid, 'CapBnd') & ~(canSetClock ? 0n : 1n << BigInt(CAP_SYS_TIME));
+  const bounding = readStatusMask(initPid, 'CapBnd') & ~(canSetClock ? 0n : 1n << BigInt(CAP_SYS_TIME));
   const hasNoNewPrivs = readStatusField(initPid, 'NoNewPrivs')[0] === '1';
   return [
     ...(hasNoNewPrivs ? [{ name: 'prctl', args: [PR_SET_NO_NEW_PRIVS, 1] } as const] : []),

@@ -22,12 +22,16 @@ export function readStatusField(pid: number, name: string): readonly string[] {
   return line.split(/\s+/u).filter((value) => value !== '');
 }
 
+/** Returns a hexadecimal line of /proc/<pid>/status, such as a set of capabilities, as a bit mask. */
+export function readStatusMask(pid: number, name: SignalMask | 'CapBnd' | 'CapPrm'): bigint {
+  return BigInt(`0x${readStatusField(pid, name)[0] ?? '0'}`);
+}
+
 export type SignalMask = 'SigPnd' | 'ShdPnd' | 'SigBlk' | 'SigIgn' | 'SigCgt';
 
 /** Looks up a signal in one of the masks of /proc/<pid>/status. */
 export function isInSignalMask(pid: number, mask: SignalMask, signal: NodeJS.Signals): boolean {
-  const bits = BigInt(`0x${readStatusField(pid, mask)[0] ?? '0'}`);
-  return ((bits >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
+  return ((readStatusMask(pid, mask) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
 /**

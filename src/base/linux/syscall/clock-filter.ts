@@ -1,7 +1,6 @@
-import { readSync } from 'node:fs';
 import { attempt, catchError } from '../../errors/catch-error.ts';
 import { assembleBpf, BPF, instruction, jumpIf } from '../packet/classic-bpf.ts';
-import { withFile } from '../fs/with-file.ts';
+import { readProcessMemory } from '../process/process-details.ts';
 import { bufferAddress, ERRNO, libc, libcUnchecked } from './libc.ts';
 import { getSystemCallNumber } from './numbers.ts';
 
@@ -122,9 +121,6 @@ export function answerClockCall(
 
 /** `modes` is the first field of every variant of struct timex. */
 function hasReadingModes(thread: number, address: bigint): boolean {
-  const modes = Buffer.alloc(4);
-  const read = (memory: number): number => readSync(memory, modes, 0, 4, address);
-  return (
-    attempt(() => withFile(`/proc/${thread}/mem`, 'r', read)) === 4 && READING_MODES.includes(modes.readUInt32LE())
-  );
+  const modes = attempt(() => readProcessMemory(thread, address, 4));
+  return modes?.length === 4 && READING_MODES.includes(modes.readUInt32LE());
 }

@@ -4,24 +4,18 @@ import { execa } from 'execa';
 import { ChaosError } from '../../../base/errors/chaos-error.ts';
 import { cacheDirectory, makeCacheDirectory } from '../../../base/linux/paths/cache-directory.ts';
 import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
-import type { ImageBuild } from '../../../model/topology/container/container-image.ts';
 import { normalizeImageReference } from '../../../model/service/image-reference.ts';
 import { importImages } from '../manage-images.ts';
 import { formatPullReference } from './image-pin.ts';
 import type { ImageOrigin } from '../../../model/topology/image-manifest.ts';
+import type { ImageBuild } from '../../../model/topology/container/container-image.ts';
 import { imageInterruptedError, type StoreOptions } from '../run-store-command.ts';
 
 /** A program of the user that builds and keeps container images. */
 export type ContainerTool = 'docker' | 'buildah';
 
 /** The inputs of an image build. The paths are absolute. */
-export interface DockerfileBuild {
-  readonly context: string;
-  readonly dockerfile: string;
-  /** `NAME=value` */
-  readonly buildArguments: readonly string[];
-  readonly target?: string | undefined;
-}
+export type DockerfileBuild = Omit<ImageBuild, 'dockerfileText'>;
 
 const PROBE_TIMEOUT_MS = 30_000;
 const MAX_ERROR_LINES = 4;

@@ -1,12 +1,6 @@
 import { NetlinkError, type NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
-import { attribute, type NetlinkRequest } from '../../../base/linux/netlink/message.ts';
+import { attribute, NLA_F_NESTED, type NetlinkRequest } from '../../../base/linux/netlink/message.ts';
 import { AF } from '../../../base/linux/socket/socket-options.ts';
-
-/**
- * The NLA_F_NESTED flag. The kernel omits it from some attributes in a dump, but requires it on the same attributes in
- * a request.
- */
-export const NESTED = 0x8000;
 
 /**
  * The only next-hop flag that is configuration. The other flags are state: the kernel reports them, but rejects them in
@@ -42,11 +36,14 @@ export function dumpBodies(
   return socket.dump({ description, type, flags: 0, body: header }, ({ body }) => Buffer.from(body));
 }
 
-/** Encodes the attributes of the listed types. A type may carry the NESTED flag. */
+/**
+ * Encodes the attributes of the listed types. A type may carry NLA_F_NESTED: the kernel omits this flag from some
+ * attributes in a dump, but requires it on the same attributes in a request.
+ */
 export function pickAttributes(attributes: ReadonlyMap<number, Buffer>, types: readonly number[]): Buffer {
   return Buffer.concat(
     types.flatMap((type) => {
-      const payload = attributes.get(type & ~NESTED);
+      const payload = attributes.get(type & ~NLA_F_NESTED);
       return payload === undefined ? [] : [attribute(type, payload)];
     }),
   );

@@ -1,6 +1,12 @@
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
-import { attribute, decodeAttributes, NLM_F, type NetlinkRequest } from '../../../base/linux/netlink/message.ts';
-import { dumpBodies, isStaticProtocol, NESTED, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
+import {
+  attribute,
+  decodeAttributes,
+  NLA_F_NESTED,
+  NLM_F,
+  type NetlinkRequest,
+} from '../../../base/linux/netlink/message.ts';
+import { dumpBodies, isStaticProtocol, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
 
 /** From linux/nexthop.h. */
 const RTM_NEXTHOP = { NEW: 104, GET: 106 } as const;
@@ -101,7 +107,7 @@ function buildRequest({ netlinkBody, id }: NextHopObject, members: readonly Buff
       header,
       pickAttributes(attributes, [
         ...[NHA.ID, NHA.GROUP_TYPE, NHA.OIF, NHA.GATEWAY, NHA.ENCAP_TYPE],
-        ...[NHA.ENCAP | NESTED, NHA.RES_GROUP | NESTED],
+        ...[NHA.ENCAP | NLA_F_NESTED, NHA.RES_GROUP | NLA_F_NESTED],
       ]),
       ...(members.length === 0 ? [] : [attribute(NHA.GROUP, Buffer.concat(members))]),
     ]),

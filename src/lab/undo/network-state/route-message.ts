@@ -1,14 +1,14 @@
 import { formatAddress } from '../../../base/net/ip-address.ts';
 import type { NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
-import { align4, attribute, decodeAttributes, encodeU32 } from '../../../base/linux/netlink/message.ts';
+import { align4, attribute, decodeAttributes, encodeU32, NLA_F_NESTED } from '../../../base/linux/netlink/message.ts';
 import { RTM_ROUTE, ROUTE_HEADER_BYTES, RTA, RTM_F_CLONED } from '../../../base/linux/rtnetlink/route.ts';
 import { AF } from '../../../base/linux/socket/socket-options.ts';
-import { dumpBodies, isIpMessage, NESTED, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
+import { dumpBodies, isIpMessage, pickAttributes, RTNH_F_ONLINK } from './messages.ts';
 
 /** From linux/rtnetlink.h. */
 const HOP_HEADER_BYTES = 8;
 const ROUTE_SETTINGS = [RTA.DST, RTA.SRC, RTA.PRIORITY, RTA.PREFSRC, RTA.METRICS, RTA.TABLE, RTA.PREF, RTA.NH_ID];
-const HOP_SETTINGS = [RTA.GATEWAY, RTA.VIA, RTA.FLOW, RTA.ENCAP_TYPE, RTA.ENCAP | NESTED];
+const HOP_SETTINGS = [RTA.GATEWAY, RTA.VIA, RTA.FLOW, RTA.ENCAP_TYPE, RTA.ENCAP | NLA_F_NESTED];
 const TICKS_PER_S = 100;
 /** RTN_LOCAL to RTN_MULTICAST, the types of routes for the node's own addresses. */
 const OWN_ADDRESS_TYPES: readonly number[] = [2, 3, 4, 5];

@@ -144,12 +144,8 @@ class QueueWorker {
     const { interrupts, log } = this.#options;
     if (this.#active.size > 0) log('finishing the current runs (send the signal again to return them to the queue)');
     const closed = worker.close();
-    const forced = new Promise<void>((resolve) => {
-      interrupts.listen({ onFirstInterrupt: () => undefined, onSecondInterrupt: () => resolve() });
-    });
-    void forced.then(() => {
-      for (const { stop } of this.#active) stop.abort();
-    });
+    const stopRuns = (): void => this.#active.forEach(({ stop }) => stop.abort());
+    interrupts.listen({ onFirstInterrupt: () => undefined, onSecondInterrupt: stopRuns });
     while (this.#active.size > 0) await Promise.allSettled([...this.#active].map(({ ended }) => ended));
     // The results are sent by now, unless the server is down. In that case, the jobs go to other workers later.
     const end = closed.then(() => workerRegistry.remove(this.#redis, this.#identity.id));
@@ -241,9 +237,8 @@ class QueueWorker {
         .catch((error: unknown) => this.#logProblem(error))
         .finally(() => (isBusy = false));
     };
-    const timer = setInterval(beat, Math.min(MAX_ANNOUNCE_INTERVAL_MS, this.#options.heartbeatMs / 3));
     this.#redis.on('ready', beat);
-    return { [Symbol.dispose]: () => clearInterval(timer) };
+    return setInterval(beat, Math.min(MAX_ANNOUNCE_INTERVAL_MS, this.#options.heartbeatMs / 3));
   }
 
   async #beat(): Promise<void> {

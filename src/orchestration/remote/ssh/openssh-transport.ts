@@ -5,6 +5,7 @@ import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
 import { connectTimeoutSeconds, type SshHop } from './hops.ts';
 import type { SshCommand } from './ssh-command.ts';
 import { formatShellCommand } from '../../../base/text/shlex.ts';
+import { succeeds } from '../../../base/errors/catch-error.ts';
 
 /** These override the user's configuration, which is written for interactive logins. */
 const FORCED_OPTIONS = [
@@ -69,10 +70,5 @@ function hasControlMaster(hops: readonly SshHop[]): boolean {
 }
 
 function canPromptUser(): boolean {
-  try {
-    closeSync(openSync('/dev/tty', 'r'));
-    return true;
-  } catch {
-    return process.env['SSH_ASKPASS'] !== undefined;
-  }
+  return succeeds(Error, () => closeSync(openSync('/dev/tty', 'r'))) || process.env['SSH_ASKPASS'] !== undefined;
 }

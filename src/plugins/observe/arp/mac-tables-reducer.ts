@@ -80,7 +80,7 @@ export class MacTablesReducer implements TableReducer<NeighborEntry> {
     }
   }
 
-  onLink({ node, interface: name, ifindex = 0, mac, gone, portState, tNs }: LinkObservation): void {
+  onLink({ node, interface: name, ifindex, mac, gone, portState, tNs }: LinkObservation): void {
     if (gone) return;
     if (this.#trackedEndpoint?.node === node && this.#trackedEndpoint.interface === name) {
       this.#trackedMac = mac;
