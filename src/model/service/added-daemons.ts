@@ -2,7 +2,6 @@ import { sumBy } from '../../base/collections/lists.ts';
 import type { TopologyBind, TopologyNode } from '../topology/topology.ts';
 import { images } from './registry.ts';
 import type { BoundFileReader, ImageDefinition, ImageStartPlan } from './service.ts';
-import { isAtOrBelow } from './disks.ts';
 
 /**
  * A daemon that can be added to any node. It starts if the node has its Debian package and mounts a configuration file
@@ -105,8 +104,12 @@ function isConfigured(
 ): boolean {
   return (
     configFiles.some((path) => files(path) !== undefined) ||
-    (configDirectory !== undefined && binds.some(({ target }) => isAtOrBelow(target, configDirectory)))
+    (configDirectory !== undefined && binds.some(({ target }) => isWithin(configDirectory, target)))
   );
+}
+
+function isWithin(directory: string, path: string): boolean {
+  return path.replace(/\/$/, '') === directory || path.startsWith(`${directory}/`);
 }
 
 /** An added daemon without a configuration. */
@@ -126,7 +129,7 @@ export function findUnconfiguredDaemons(
     .filter(({ configFiles, configDirectory }) => {
       const paths = configDirectory === undefined ? configFiles : [...configFiles, configDirectory];
       return !binds.some(({ target }) =>
-        paths.some((path) => isAtOrBelow(path, target.replace(/\/$/, '')) || isAtOrBelow(target, path)),
+        paths.some((path) => isWithin(target.replace(/\/$/, ''), path) || isWithin(path, target)),
       );
     })
     .map(({ image: { name }, configFiles }) => ({ name, configFile: configFiles[0] ?? '' }));
@@ -168,7 +171,7 @@ export function findConfiguredDaemons({ mappedImage, packages = [], binds }: Top
 function isConfigurationOf({ image, configFiles, configDirectory }: AddedDaemon, target: string): boolean {
   const path = target.replace(/\/$/, '');
   if (configFiles.includes(path) || path === `/etc/${image.name}`) return true;
-  return configDirectory !== undefined && isAtOrBelow(path, configDirectory);
+  return configDirectory !== undefined && isWithin(configDirectory, path);
 }
 
 /** Merges start plans. If several plans write the same file, the first plan wins. */

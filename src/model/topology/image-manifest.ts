@@ -6,7 +6,6 @@ const stringMap = z.record(z.string(), z.string());
 const optionalPositive = z.number().positive().exactOptional();
 
 const addedPackageSchema = z.strictObject({ version: z.string(), sha256: z.string() });
-export type AddedPackage = Stored<typeof addedPackageSchema>;
 
 /** The fields follow the OCI image configuration. */
 const imageConfigSchema = z.strictObject({

@@ -11,26 +11,50 @@ export interface InterfaceState extends Pick<LinkMessage, 'index' | 'name' | 'ad
 
 const NOT_STACKED: LinkStack = { lower: 0, vlan: null };
 
-/** The interfaces of all watched network namespaces, by namespace ID (nsid). It is updated from rtnetlink messages. */
-export class InterfaceTable {
-  readonly #byNsid = new Map<number, Map<number, InterfaceState>>();
-  /** The interfaces that a running dump has not listed yet. */
-  readonly #missingFromDump = new Map<number, Set<number>>();
+/** Holds entries by namespace ID (nsid) and key. A dump reveals the entries that disappeared without an event. */
+class NamespaceTable<Key, State> {
+  protected readonly byNsid = new Map<number, Map<Key, State>>();
+  /** The entries that a running dump has not listed yet. */
+  readonly #missingFromDump = new Map<number, Set<Key>>();
 
+  startDump(nsid: number): void {
+    this.#missingFromDump.set(nsid, new Set(this.byNsid.get(nsid)?.keys()));
+  }
+
+  /** Removes and returns the entries that the dump has not listed. */
+  endDump(nsid: number): readonly State[] {
+    const missingKeys = this.#missingFromDump.get(nsid);
+    this.#missingFromDump.delete(nsid);
+    const entries = this.byNsid.get(nsid) ?? new Map<Key, State>();
+    const removed = [...entries].filter(([key]) => missingKeys?.has(key) === true);
+    for (const [key] of removed) entries.delete(key);
+    return removed.map(([, state]) => state);
+  }
+
+  /** Records that a message has named the key, and returns the entries of its namespace. */
+  protected markListed(nsid: number, key: Key): Map<Key, State> {
+    this.#missingFromDump.get(nsid)?.delete(key);
+    return this.byNsid.getOrInsertComputed(nsid, () => new Map());
+  }
+}
+
+/** The interfaces of all watched network namespaces. It is updated from rtnetlink messages. */
+export class InterfaceTable extends NamespaceTable<number, InterfaceState> {
   get(nsid: number, index: number): InterfaceState | undefined {
-    return this.#byNsid.get(nsid)?.get(index);
+    return this.byNsid.get(nsid)?.get(index);
   }
 
   list(nsid: number): readonly InterfaceState[] {
-    return [...(this.#byNsid.get(nsid)?.values() ?? [])];
+    return [...(this.byNsid.get(nsid)?.values() ?? [])];
   }
 
   /** Applies a message. Returns the change, or undefined if nothing changed. */
   apply(nsid: number, message: LinkMessage): InterfaceChange | undefined {
-    const interfaces = this.#byNsid.getOrInsertComputed(nsid, () => new Map());
-    this.#missingFromDump.get(nsid)?.delete(message.index);
+    const interfaces = this.markListed(nsid, message.index);
     const before = interfaces.get(message.index);
-    if (message.removed && !message.isFromBridge) return this.#remove(nsid, message.index);
+    if (message.removed && !message.isFromBridge) {
+      return interfaces.delete(message.index) ? { before, after: undefined } : undefined;
+    }
     // A bridge uses the same message format for itself and for its ports.
     if (message.isFromBridge && before === undefined) return undefined;
     const after: InterfaceState = {
@@ -45,17 +69,6 @@ export class InterfaceTable {
     if (before !== undefined && isSameState(before, after)) return undefined;
     interfaces.set(message.index, after);
     return { before, after };
-  }
-
-  startDump(nsid: number): void {
-    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys()));
-  }
-
-  /** Removes and returns the interfaces that disappeared without an event. */
-  endDump(nsid: number): InterfaceChange[] {
-    const removedKeys = [...(this.#missingFromDump.get(nsid) ?? [])];
-    this.#missingFromDump.delete(nsid);
-    return removedKeys.flatMap((index) => this.#remove(nsid, index) ?? []);
   }
 
   /** Converts a change to a report for the engine. */
@@ -79,13 +92,6 @@ export class InterfaceTable {
       ...(state.stack.isVrf && { isVrf: true }),
       ...(state.stack.vni !== undefined && { vni: state.stack.vni }),
     };
-  }
-
-  #remove(nsid: number, index: number): InterfaceChange | undefined {
-    const before = this.get(nsid, index);
-    if (before === undefined) return undefined;
-    this.#byNsid.get(nsid)?.delete(index);
-    return { before, after: undefined };
   }
 }
 
@@ -127,23 +133,18 @@ export interface AddressState {
 }
 
 /** The addresses of all watched namespaces. The kernel repeats messages, and this table filters out the repeats. */
-export class AddressTable {
-  readonly #byNsid = new Map<number, Map<string, AddressState>>();
-  /** The addresses that a running dump has not listed yet. */
-  readonly #missingFromDump = new Map<number, Set<string>>();
-
+export class AddressTable extends NamespaceTable<string, AddressState> {
   /** Returns the addresses of an interface, without prefix lengths. */
   list(nsid: number, index: number): readonly string[] {
-    return [...(this.#byNsid.get(nsid) ?? [])]
+    return [...(this.byNsid.get(nsid) ?? [])]
       .filter(([key]) => key.startsWith(`${index}/`))
       .map(([, { address }]) => address.replace(/\/\d+$/u, ''));
   }
 
   /** Applies a message. Returns the added or removed address, or undefined if nothing changed. */
   apply(nsid: number, message: AddressMessage, name: string): AddressState | undefined {
-    const addresses = this.#byNsid.getOrInsertComputed(nsid, () => new Map());
     const key = `${message.index}/${message.address}`;
-    this.#missingFromDump.get(nsid)?.delete(key);
+    const addresses = this.markListed(nsid, key);
     const existing = addresses.get(key);
     if (message.present === (existing !== undefined)) return undefined;
     if (existing !== undefined) {
@@ -153,21 +154,5 @@ export class AddressTable {
     const state = { interface: name, address: message.address };
     addresses.set(key, state);
     return state;
-  }
-
-  startDump(nsid: number): void {
-    this.#missingFromDump.set(nsid, new Set(this.#byNsid.get(nsid)?.keys()));
-  }
-
-  /** Removes and returns the addresses that disappeared without an event. */
-  endDump(nsid: number): AddressState[] {
-    const addresses = this.#byNsid.get(nsid);
-    const removedKeys = [...(this.#missingFromDump.get(nsid) ?? [])];
-    this.#missingFromDump.delete(nsid);
-    return removedKeys.flatMap((key) => {
-      const state = addresses?.get(key);
-      addresses?.delete(key);
-      return state ?? [];
-    });
   }
 }

@@ -123,7 +123,7 @@ export class NetworkMonitor implements RtnetlinkHandler {
 
   onDumpEnd(nsid: number, kind: DumpKind): void {
     if (kind === 'links') {
-      for (const change of this.interfaces.endDump(nsid)) this.#reportInterface(nsid, change);
+      for (const before of this.interfaces.endDump(nsid)) this.#reportInterface(nsid, { before, after: undefined });
     } else {
       for (const state of this.addresses.endDump(nsid)) this.#reportAddress(nsid, state, false);
     }

@@ -24,7 +24,7 @@ export interface ImageBuild {
   readonly dockerfileText?: string;
   /** `NAME=value` */
   readonly buildArguments: readonly string[];
-  readonly target?: string;
+  readonly target?: string | undefined;
 }
 
 /** Identifies an image on every machine, whatever its name is there. */

@@ -34,7 +34,7 @@ export class BroadcastDomains {
 
   onLink(link: LinkObservation): void {
     this.#locator.onLink(link);
-    const { node, interface: port, gone, bridge = null, portState } = link;
+    const { node, interface: port, gone, bridge, portState } = link;
     const isPort = !gone && bridge !== null && (portState !== null || bridge === OPEN_VSWITCH);
     if (isPort) this.#ports.set(`${node}:${port}`, { node, port, bridge });
     else this.#ports.delete(`${node}:${port}`);

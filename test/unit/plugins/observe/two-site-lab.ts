@@ -129,7 +129,11 @@ export function createLinkObservation(
     adminUp: true,
     carrier: true,
     mac: 'aa:c1:ab:00:00:ff',
+    ifindex: 0,
+    bridge: null,
     portState: null,
+    lower: 0,
+    vlan: null,
     ...overrides,
   };
 }

@@ -45,8 +45,7 @@ export function prepareContainerFiles(node: ContainerNode, topology: Topology, c
   const links = topology.links.filter(({ a, b }) => a.node === node.name || b.node === node.name);
   const files = toBoundFileReader(readBoundNodeFiles(node.topology, context.runDirectory));
   const startPlan = getStartPlan(image, node.topology, links, files);
-  const isBound = (path: string): boolean =>
-    binds.some(({ target }) => path === target || path.startsWith(`${target}/`));
+  const isBound = (path: string): boolean => binds.some(({ target }) => isAtOrBelow(path, target));
   const hosts = createHostsFile(topology, node.topology);
   const generated = {
     ...startPlan.files,
