@@ -1,7 +1,8 @@
 import { constants } from 'node:os';
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readOrDefault, readTextOrEmpty } from '../fs/read-or-default.ts';
+import { withFile } from '../fs/with-file.ts';
 
 const SHELLS: readonly string[] = ['sh', 'dash', 'bash', 'ash', 'zsh', 'ksh', 'busybox'];
 
@@ -21,12 +22,16 @@ export function readStatusField(pid: number, name: string): readonly string[] {
   return line.split(/\s+/u).filter((value) => value !== '');
 }
 
+/** Returns a hexadecimal line of /proc/<pid>/status, such as a set of capabilities, as a bit mask. */
+export function readStatusMask(pid: number, name: SignalMask | 'CapBnd' | 'CapPrm'): bigint {
+  return BigInt(`0x${readStatusField(pid, name)[0] ?? '0'}`);
+}
+
 export type SignalMask = 'SigPnd' | 'ShdPnd' | 'SigBlk' | 'SigIgn' | 'SigCgt';
 
 /** Looks up a signal in one of the masks of /proc/<pid>/status. */
 export function isInSignalMask(pid: number, mask: SignalMask, signal: NodeJS.Signals): boolean {
-  const bits = BigInt(`0x${readStatusField(pid, mask)[0] ?? '0'}`);
-  return ((bits >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
+  return ((readStatusMask(pid, mask) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
 }
 
 /**
@@ -66,3 +71,12 @@ export function readEnvironment(pid: number): Readonly<Record<string, string>> {
  * before it called `exec` on one of them.
  */
 export const IDLE_PROGRAMS: readonly string[] = ['sleep', 'tail', 'cat'];
+
+/** Reads at most `length` bytes of a process's memory. */
+export function readProcessMemory(pid: number, address: number | bigint, length: number): Buffer {
+  const data = Buffer.alloc(length);
+  return data.subarray(
+    0,
+    withFile(`/proc/${pid}/mem`, 'r', (fd) => readSync(fd, data, 0, length, address)),
+  );
+}

@@ -1,11 +1,10 @@
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { catchError } from '../../../base/errors/catch-error.ts';
 import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { processesInNode } from '../../../base/linux/process/processes.ts';
 import { flushConnections } from '../../../base/linux/netlink/conntrack.ts';
 import {
   getForeignLowerIndex,
-  moveLinkAsRequest,
   readLinkSettings,
   resetLinkRequests,
   type LinkSettings,
@@ -13,9 +12,10 @@ import {
 import { NetlinkError, withNetlink, type NetlinkSocket } from '../../../base/linux/netlink/socket.ts';
 import { Nftables } from '../../../base/linux/nftables/nftables.ts';
 import { collectCommandResult, spawnInNamespaces } from '../../../base/linux/process/spawn.ts';
-import { deleteLink, moveLink, setLinkUp, listLinks } from '../../../base/linux/rtnetlink/link.ts';
+import { deleteLink, listLinks, moveAndRenameLink, moveLink, setLinkUp } from '../../../base/linux/rtnetlink/link.ts';
 import { createNamespaces, inNetns } from '../../../base/linux/syscall/namespaces.ts';
-import type { NodeInitExit, StartedNode } from '../lab.ts';
+import { openFile } from '../../../base/linux/fs/with-file.ts';
+import type { LabContext, NodeInitExit, StartedNode } from '../lab.ts';
 
 /** The callbacks that every driver provides for powering a node off and on. */
 export interface PowerHooks {
@@ -32,9 +32,31 @@ export interface PowerHooks {
   prepareNetns(): void;
   /** Writes the files, starts the daemons and runs the `exec` lines. */
   startServices(): Promise<void>;
-  beforePowerOff?(): void;
+  beforePowerOff(): void;
   /** Logs a power change. `exit` is set only if the node went down without chaos turning it off. */
   onPowerChange(isOn: boolean, exit?: NodeInitExit): void;
+}
+
+/** Creates the callbacks that are the same for every driver. */
+export function createCommonPowerHooks(
+  { name, level }: Pick<StartedNode, 'name' | 'level'>,
+  linkInterfaces: readonly string[],
+  context: LabContext,
+): Omit<PowerHooks, 'prepareNetns' | 'startServices'> {
+  const { linkNamespace } = context;
+  return {
+    linkInterfaces,
+    setPeerCarrier: (alive) => linkNamespace.setNodeAlive(name, alive),
+    disconnect: () => {
+      linkNamespace.setNodeAlive(name, false);
+      return linkNamespace.flush();
+    },
+    beforePowerOff: () => context.beforePowerOff?.(name),
+    onPowerChange: (isOn, end) =>
+      context.onEvent(
+        isOn ? { type: 'node-up', node: name, level } : { type: 'node-down', node: name, ...(end && { end }) },
+      ),
+  };
 }
 
 /** Creates the network namespace that holds a node's link interfaces while it is powered off. Returns its descriptor. */
@@ -80,16 +102,12 @@ export function detachNestedNamespaces(
   const isStacked = (link: LinkSettings): boolean =>
     initialSettings.some(({ index, name }) => name !== 'lo' && index === getForeignLowerIndex(link));
   for (const { pid } of processesInNode(node)) {
-    const fd = readOrDefault(undefined, () => openSync(`/proc/${pid}/ns/net`, 'r'));
-    if (fd === undefined) continue;
-    try {
-      const { ino } = fstatSync(fd);
-      if (!visited.has(ino))
-        inNetns(fd, () => withNetlink((socket) => deleteLinks(socket, readLinkSettings(socket).filter(isStacked))));
-      visited.add(ino);
-    } finally {
-      closeSync(fd);
-    }
+    using netns = readOrDefault(undefined, () => openFile(`/proc/${pid}/ns/net`, 'r'));
+    if (netns === undefined) continue;
+    const { ino } = fstatSync(netns.fd);
+    if (!visited.has(ino))
+      inNetns(netns.fd, () => withNetlink((socket) => deleteLinks(socket, readLinkSettings(socket).filter(isStacked))));
+    visited.add(ino);
   }
 }
 
@@ -131,7 +149,9 @@ function removeInterfaces(parkingNetnsFd: number, initialSettings: readonly Link
   const linkInterfaces = initialSettings.filter(({ name }) => name !== 'lo' && !missing.includes(name));
   withNetlink((socket) => {
     // Move them by index, because the node may have renamed them.
-    socket.request(linkInterfaces.map(({ index, name }) => moveLinkAsRequest(index, name, parkingNetnsFd)));
+    socket.request(
+      linkInterfaces.map(({ index, name }) => moveAndRenameLink(index, { name, netnsFd: parkingNetnsFd })),
+    );
     deleteLinks(
       socket,
       listLinks(socket).filter(({ name }) => name !== 'lo'),
