@@ -86,7 +86,6 @@ export const libc = {
   lsetxattr: declareChecked<[path: string, name: string, value: Uint8Array, length: number, flags: number]>(
     'int lsetxattr(const char *p, const char *a, const void *v, size_t n, int f)',
   ),
-  /** Like rename(2), with flags and with paths relative to open directories. */
   prctl: declareChecked<[option: number, a: number, b: number, c: number, d: number]>(
     'int prctl(int o, unsigned long a, unsigned long b, unsigned long c, unsigned long d)',
   ),
