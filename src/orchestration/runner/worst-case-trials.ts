@@ -74,7 +74,7 @@ export async function findWorstCase({
   const run: TrialRunner = async (trialPlan, unchangedNs) => {
     count += 1;
     const directory = join(scratchPath, String(count));
-    const past = { isTrial: isReview, watchedPlan: plan, sharedUntilNs: [unchangedNs], framesFromNs: unchangedNs };
+    const past = { isTrial: isReview, watchedPlan: plan, sharedUntilNs: [0, unchangedNs], framesFromNs: unchangedNs };
     if (!isReview) recordings.set(directory, new RecordedProgress());
     const progress = recordings.get(directory)?.listener ?? silentProgress;
     const { result, reportSource } = await runPlan(trialPlan, directory, past, progress);

@@ -35,6 +35,8 @@ export interface SharedPast {
 
 /** Saving and restoring a lab cost about as much CPU time as this in the kernel's process. */
 const MIN_CPU_MS_BETWEEN_CHECKPOINTS = 400;
+/** A past that a trial announces is shared by at least this many runs, so a shorter one pays for its checkpoint. */
+const MIN_TRIALS_PER_CHECKPOINT = 4;
 
 /**
  * Returns false if the user has turned checkpoints off.
@@ -80,7 +82,7 @@ export function writeEngineInput(
 function listPoints(
   { directory, run }: PreparedRun,
   stages: readonly string[],
-  { sharedUntilNs = [], framesFromNs }: SharedPast,
+  { sharedUntilNs = [], framesFromNs, isTrial }: SharedPast,
 ): readonly CheckpointPoint[] {
   // The kernel knows the time of a hold from its start. Without images, the guest reads the machine's own files.
   if (run.clock !== 'warp' || run.holdAtNs !== undefined || run.docker || run.images === undefined) return [];
@@ -90,7 +92,9 @@ function listPoints(
   const points = stages.map((stage, point): CheckpointPoint => {
     const sharing = certainPoints.includes(point) ? 'certain' : stage === '' ? 'unlikely' : 'likely';
     if (point === POINT.loaded) return { input: [run.build, run.buildId], sharing, minCpuMs: 0 };
-    if (point > POINT.ready) return { input: stages[point - 1], sharing, minCpuMs: MIN_CPU_MS_BETWEEN_CHECKPOINTS };
+    const useCount = sharing === 'certain' && isTrial === true ? MIN_TRIALS_PER_CHECKPOINT : 1;
+    const minCpuMs = MIN_CPU_MS_BETWEEN_CHECKPOINTS / useCount;
+    if (point > POINT.ready) return { input: stages[point - 1], sharing, minCpuMs };
     // The kernel decides before this point whether it captures frames.
     const input = [stages[POINT.loaded], boundFiles, boundFiles && listModes(directory), keepsFrames];
     return { input, sharing, minCpuMs: 0 };
