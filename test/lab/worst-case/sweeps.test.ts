@@ -17,6 +17,8 @@ describe('the search for the worst moment, compared with a stored sweep', () => 
       const advice = 'If the simulation has changed, sweep again with npm run bench -- worst-case';
       assert.ok(sweptMs <= 1.01 * foundMs + each.intervalMs, `the sweep found ${sweptMs} ms. ${advice}\n${run.output}`);
       assert.match(run.output, /^Worst case$/mu);
+      // Only a timer without traffic needs a bisection.
+      if (each.name !== 'silent-timer') assert.ok(report.worstCase.runCount < 10, run.output);
     });
   }
 });
