@@ -33,20 +33,26 @@ probes:
         store: postgres,
         from: client,
         to: [p1, p2, p3],
-        rate: 10/s,
-        timeout: 90ms,
+        rate: 5/s,
+        timeout: 180ms,
         login: { user: postgres },
       }
 ready: { within: 180s, hold: 10s, that: [api.primaries == 1, api.replicas == 2, orders.ok] }
 timeline:
   - id: first
     at: 1s
-    for: 30s
+    for: 34s
     node-stop: { node: { now: api.primary }, unsynced: lose }
+  # Without etcd, the successor cannot write /sync. That gives the other standby time to connect and to acknowledge commits.
+  - id: no-etcd
+    when: { that: log.promoted == 1, after: first.start, at-most: 28s }
+    for: 15s
+    drop: { node: { now: log.successor }, flow: { protocol: tcp, destination-port: 2379 } }
   - id: second
-    when: { that: log.promoted == 1, hold: 450ms, after: first.start, at-most: 28s }
+    when:
+      { that: 'orders.told["client"] == acked', hold: 1500ms, after: no-etcd.start, at-most: 12s }
     for: 35s
     node-stop: { node: { now: log.successor }, unsynced: lose }
-recovery: { until: ready, at-most: 30s }
+recovery: { until: ready, at-most: 60s }
 expect:
   - { name: no acknowledged write is lost, that: orders.lost == 0, at: run.end }
