@@ -1,4 +1,5 @@
 import type { SourcePosition } from '../../base/errors/chaos-error.ts';
+import { GIT_NOTICE_KEY } from '../../model/topology/topology.ts';
 import type { RunFile } from './run-file.ts';
 
 /**
@@ -28,7 +29,8 @@ export function serializeEngineFile(run: RunFile): string {
   } = run.plan;
   const { drawing: _drawing, secrets: _secrets, trackedFiles: _trackedFiles, ...lab } = plan.topology;
   const nodes = lab.nodes.map(({ imageSource: _imageSource, ...node }) => node);
-  const topology = { ...lab, nodes, file: '' };
+  const notHonoured = lab.notHonoured.filter(({ key }) => key !== GIT_NOTICE_KEY);
+  const topology = { ...lab, nodes, notHonoured, file: '' };
   const checks = plan.checks.map(({ formerly: _formerly, ...check }) => check);
   const file: EngineFile = {
     plan: { ...plan, file: '', about: '', topology, checks },

@@ -391,6 +391,9 @@ export function listNodesWithSetup({ nodes, setup }: Pick<Topology, 'nodes' | 's
   return setup === undefined ? nodes : [...nodes, setup.node];
 }
 
+/** The key of the notice that Git cannot read the repository. It depends on the machine, so the engine must not log it. */
+export const GIT_NOTICE_KEY = 'git';
+
 export function getSettingsIgnoredBy(topology: Topology, driver: string): readonly IgnoredSetting[] {
   return topology.notHonoured.filter((each) => each.driver === undefined || each.driver === driver);
 }

@@ -25,6 +25,7 @@ import { describeInputs } from './sections/inputs.ts';
 import { explainNotReady } from './sections/not-ready.ts';
 import { buildExcerpt } from './sections/excerpt.ts';
 import { buildConvergenceReport } from './sections/convergence.ts';
+import { GIT_NOTICE_KEY } from '../../model/topology/topology.ts';
 import { EQUAL_PATHS_KEY } from '../../plugins/probe/flows/flows.ts';
 import { formatMs, getBudgetRange, toMs } from './format-values.ts';
 import { toReportLedger } from './sections/ledgers.ts';
@@ -301,6 +302,7 @@ function collectNotes({ run, events, context }: ReportSource): string[] {
   notes.push(...describeSelectedTargets(run.plan, events));
   for (const [step, reason] of context.times.skipped) notes.push(`Step ${step} was not injected: ${reason}.`);
   if (run.noFaults) notes.push('This is a control run (--no-faults): no faults were injected.');
+  for (const { key, message } of run.plan.topology.notHonoured) if (key === GIT_NOTICE_KEY) notes.push(message);
   for (const event of selectEvents(events, 'notice')) {
     // Only the search for the worst case needs this notice.
     if (event.key === EQUAL_PATHS_KEY) continue;

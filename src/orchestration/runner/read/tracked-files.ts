@@ -6,7 +6,7 @@ import { tryRun } from '../../../base/linux/process/try-run.ts';
 import { addSecrets } from '../../../experiment/secrets/find-in-data.ts';
 import { listAssignments, listPrivateValues, mayHoldSecret } from '../../../experiment/secrets/private-values.ts';
 import { planCopies } from '../../../model/topology/plan-copies.ts';
-import type { IgnoredSetting, Topology } from '../../../model/topology/topology.ts';
+import { GIT_NOTICE_KEY, type IgnoredSetting, type Topology } from '../../../model/topology/topology.ts';
 import { withoutSpecialFiles } from '../bound/bound-entries.ts';
 import type { LoadedLab } from './read-lab.ts';
 import { selectUsed } from './with-secrets.ts';
@@ -48,12 +48,11 @@ export async function withTrackedFiles(lab: LoadedLab): Promise<LoadedLab> {
   return { ...lab, topology: { ...topology, trackedFiles, notHonoured } };
 }
 
-/** The event log has this notice, so it must not have a path that differs between machines. */
 function toGitNotice(file: string): IgnoredSetting {
   const message =
     'Git cannot read the repository, so chaos treats all files of the lab as untracked, and does not quote them. ' +
     'If another user owns it, run this in its top directory: git config --global --add safe.directory "$PWD"';
-  return { key: 'git', message, position: { file, line: 1, column: 1 } };
+  return { key: GIT_NOTICE_KEY, message, position: { file, line: 1, column: 1 } };
 }
 
 function findPrivateVariables(

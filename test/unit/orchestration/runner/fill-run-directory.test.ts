@@ -32,6 +32,7 @@ describe('copying bound files into a run directory', () => {
       },
     ],
     links: [],
+    notHonoured: [],
   });
   const fill = (topology, name) =>
     fillRunDirectory(join(scratchDirectory.path(), name), {

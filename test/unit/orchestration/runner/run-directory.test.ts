@@ -46,7 +46,7 @@ describe('a run directory', () => {
     ({
       schema: 'chaos.run/1',
       startedAt,
-      plan: { topology: { nodes: [] }, checks: [] },
+      plan: { topology: { nodes: [], notHonoured: [] }, checks: [] },
     }) as unknown as RunFile;
 
   it('is created with its parents', () => {
@@ -126,7 +126,7 @@ describe('a run directory', () => {
         file,
         about: startedAt,
         steps: [{ id: 'dead', position }],
-        topology: { file, nodes: [] },
+        topology: { file, nodes: [], notHonoured: [] },
       };
       writeRunFile(base.path(), { ...run(startedAt), plan: plan as unknown as RunFile['plan'] });
       return readFileSync(join(base.path(), 'engine.json'), 'utf8');

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { serializeEngineFile } from '../../../../../src/experiment/run-file/engine-file.ts';
 import { fillRunDirectory } from '../../../../../src/orchestration/runner/directory/fill-run-directory.ts';
 import { readRunSecrets } from '../../../../../src/orchestration/runner/directory/read-run-secrets.ts';
 import { listRuns } from '../../../../../src/orchestration/runner/read/planned-runs.ts';
@@ -97,6 +98,14 @@ describe('a value whose place does not show that it is a secret', () => {
     const { request, secrets } = await plan(BINDS, { ...FILES, '.git': 'invalid\n' }, { hasGit: false });
     assert.equal(secrets.mask('sw0rdfish: farewell goodnight'), '***: farewell ***');
     assert.equal(request.plan.topology.notHonoured.filter(({ message }) => /safe\.directory/u.test(message)).length, 1);
+  });
+
+  it('leaves the input of the engine unchanged if Git cannot read the repository', async () => {
+    const inputs = await Array.fromAsync([FILES, { ...FILES, '.git': 'invalid\n' }], async (files) => {
+      const { request } = await plan(BINDS, files, { hasGit: false });
+      return serializeEngineFile(request);
+    });
+    assert.equal(inputs[1], inputs[0]);
   });
 
   it('does not change the checksum of the lab without its secrets, unlike a setting', async () => {
