@@ -35,8 +35,8 @@ export interface SharedPast {
 
 /** Saving and restoring a lab cost about as much CPU time as this in the kernel's process. */
 const MIN_CPU_MS_BETWEEN_CHECKPOINTS = 400;
-/** A past that a trial announces is shared by at least this many runs, so a shorter one pays for its checkpoint. */
-const MIN_TRIALS_PER_CHECKPOINT = 4;
+/** About this many trials start from a checkpoint that a trial asks for, so it is worth saving after less CPU time. */
+const TRIALS_PER_CHECKPOINT = 4;
 
 /**
  * Returns false if the user has turned checkpoints off.
@@ -92,7 +92,7 @@ function listPoints(
   const points = stages.map((stage, point): CheckpointPoint => {
     const sharing = certainPoints.includes(point) ? 'certain' : stage === '' ? 'unlikely' : 'likely';
     if (point === POINT.loaded) return { input: [run.build, run.buildId], sharing, minCpuMs: 0 };
-    const useCount = sharing === 'certain' && isTrial === true ? MIN_TRIALS_PER_CHECKPOINT : 1;
+    const useCount = sharing === 'certain' && isTrial === true ? TRIALS_PER_CHECKPOINT : 1;
     const minCpuMs = MIN_CPU_MS_BETWEEN_CHECKPOINTS / useCount;
     if (point > POINT.ready) return { input: stages[point - 1], sharing, minCpuMs };
     // The kernel decides before this point whether it captures frames.

@@ -40,6 +40,7 @@ const FRAMES: readonly (readonly [name: string, frame: Buffer, isAccepted: boole
   ['OSPFv3', ospf(3, 1), true],
   ['BFD, which no observer decodes', ipv4(17, udp(49152, 3784)), false],
   ['BFD over IPv6', ipv6(17, udp(49152, 3784)), false],
+  ['other UDP', ipv4(17, udp(49152, 53)), false],
   ['TCP', ipv4(6, tcp(40000, 3784)), false],
   ['other IPv6', ipv6(58, Buffer.alloc(24)), false],
   [
