@@ -29,6 +29,7 @@ const REAL_TIME = [
   'compose/lab-host',
   'compose/rootless',
   'containerlab/',
+  'fault/exited-children/',
   'fault/node-contract',
   'images/file-attributes',
   'images/foreign-images',

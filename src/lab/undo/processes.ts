@@ -6,7 +6,7 @@ import { withFile } from '../../base/linux/fs/with-file.ts';
 import { catchError } from '../../base/errors/catch-error.ts';
 import { unique } from '../../base/collections/lists.ts';
 import { readArgv, isAlive, readProcess, sendSignal } from '../../base/linux/process/processes.ts';
-import { readStatusField } from '../../base/linux/process/process-details.ts';
+import { readProcFile, readStatusField } from '../../base/linux/process/process-details.ts';
 import type { FrozenCgroup, ProcessRef, UndoActionOf } from './undo-action.ts';
 
 const DETACH_TIMEOUT_MS = 5000;
@@ -92,22 +92,21 @@ export function restoreAddressSpaceLimit({ node, process: target, limit }: UndoA
 /**
  * Sets the soft address space limit (RLIMIT_AS) of a process. The hard limit is unchanged, so the soft limit can be
  * raised again without privileges. Without CAP_SYS_RESOURCE, as in a container, only the process's owner may change its
- * limits, so a second attempt runs as that user.
+ * limits, so a second attempt runs as that user. A process that has exited is ignored.
  */
-export function setSoftLimit({ pid }: Pick<ProcessRef, 'pid'>, value: string): void {
-  const argv = ['--pid', pid.toString(), `--as=${value}:`];
+export function setSoftLimit(target: Pick<ProcessRef, 'pid' | 'startTicks'>, value: string): void {
+  const argv = ['--pid', target.pid.toString(), `--as=${value}:`];
   const asRoot = spawnSync('prlimit', argv, { encoding: 'utf8' });
   if (asRoot.status === 0) return;
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const id = (key: string): number => Number(new RegExp(`^${key}:\\s+(\\d+)`, 'mu').exec(status)?.[1]);
-  const user = { uid: id('Uid'), gid: id('Gid') };
+  const readId = (key: string): number => Number(readStatusField(target.pid, key)[0]);
+  const user = { uid: readId('Uid'), gid: readId('Gid') };
+  if (!isAlive(target)) return;
   const asUser = spawnSync('prlimit', argv, { encoding: 'utf8', ...user });
-  if (asUser.status === 0) return;
+  if (asUser.status === 0 || !isAlive(target)) return;
   throw new Error(`prlimit ${argv.join(' ')}: ${asUser.stderr.trim()}`);
 }
 
-/** Returns the soft address space limit from /proc/<pid>/limits: 'unlimited' or a number of bytes. */
+/** Returns the soft address space limit from /proc/<pid>/limits: 'unlimited', a number of bytes, or 'unknown' after an exit. */
 export function readSoftLimit({ pid }: Pick<ProcessRef, 'pid'>): string {
-  const limits = readFileSync(`/proc/${pid}/limits`, 'utf8');
-  return /^Max address space\s+(\S+)/mu.exec(limits)?.[1] ?? 'unknown';
+  return /^Max address space\s+(\S+)/mu.exec(readProcFile(pid, 'limits'))?.[1] ?? 'unknown';
 }

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { dieWithParent } from '../../../base/linux/process/die-with-parent.ts';
-import type { ProcessInfo } from '../../../base/linux/process/processes.ts';
+import { isAlive, type ProcessInfo } from '../../../base/linux/process/processes.ts';
 import { toProcessRef } from '../../../lab/undo/refs.ts';
 import { formatProcessName, TRACED_CALLS, readTracerPid } from '../../../lab/undo/processes.ts';
 import type { DiskSlowParams } from './disk-slow.ts';
@@ -66,7 +66,9 @@ class SyncDelayTracer {
   }
 
   async waitUntilAttached(signal: AbortSignal): Promise<void> {
-    const isAttached = (): boolean => this.#tracedProcesses.every((traced) => readTracerPid(traced) !== 0);
+    // strace skips a process that has exited.
+    const isAttached = (): boolean =>
+      this.#tracedProcesses.every((each) => readTracerPid(each) !== 0 || !isAlive(each));
     for (let waitedMs = 0; !isAttached(); waitedMs += POLL_INTERVAL_MS) {
       if (this.#straceProcess.exitCode !== null || waitedMs >= ATTACH_TIMEOUT_MS) {
         throw new Error(`strace failed to attach: ${this.#stderrTail.trim()}`);

@@ -1,5 +1,4 @@
 import { maxOf } from '../../../base/collections/lists.ts';
-import { readOrDefault } from '../../../base/linux/fs/read-or-default.ts';
 import { isAlive, lastPid, type ProcessInfo } from '../../../base/linux/process/processes.ts';
 import { formatSize } from '../../../input/scenario/units.ts';
 import { toProcessRef } from '../../../lab/undo/refs.ts';
@@ -28,8 +27,7 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (nod
   const processes = findProcessTrees(node, target);
   /** Maps each limit of this fault to the limit that it has replaced. */
   const originalLimits = new Map<string, string>();
-  const findOriginalLimit = (each: ProcessInfo): string | undefined =>
-    originalLimits.get(readOrDefault('', () => readSoftLimit(each)));
+  const findOriginalLimit = (each: ProcessInfo): string | undefined => originalLimits.get(readSoftLimit(each));
   verifyNotReplaced(node, target, (each) => findOriginalLimit(each) !== undefined, context);
   const meter = new MemoryMeter(processes);
   let tracked = processes;
@@ -56,7 +54,10 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (nod
     },
     release: () => {
       clearInterval(timer);
-      for (const each of listTrees(tracked.filter(isAlive))) restoreLimit(each, findOriginalLimit(each));
+      for (const each of listTrees(tracked.filter(isAlive))) {
+        const limit = findOriginalLimit(each);
+        if (limit !== undefined) setSoftLimit(each, limit);
+      }
     },
     undo: { do: 'nothing' },
     describeUndo: () => `${node.name}: real memory grew by up to ${meter.growthBytes} bytes`,
@@ -81,7 +82,7 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (nod
   verifyEffect(() => {
     sample();
     const hasEscaped = (each: ProcessInfo): boolean => {
-      const limit = readOrDefault('0', () => readSoftLimit(each));
+      const limit = readSoftLimit(each);
       return isAlive(each) && (limit === 'unlimited' || Number(limit) > highestLimit);
     };
     if (processes.some(hasEscaped))
@@ -93,11 +94,3 @@ export const injectMemoryPressure: InjectNodeFault = injectInEachNode(async (nod
   });
   return `${node.name}: ${messages.join(', ')}`;
 });
-
-function restoreLimit(child: ProcessInfo, limit: string | undefined): void {
-  try {
-    if (limit !== undefined) setSoftLimit(child, limit);
-  } catch (error) {
-    if (isAlive(child)) throw error;
-  }
-}
