@@ -24,14 +24,16 @@ describe('chaos review of planted mistakes', function () {
     return report;
   }
 
-  it('reports the links of the path that an OSPF cost has made the best one', () => {
+  it('reports the link that an OSPF cost has made the best one, and the link that it has relieved', () => {
     const report = review('ospfCost', '--kind black-hole --rate 10/s --hold 10s --recovery 15s');
-    const silent = listCases(report, 'worse').filter((each) => each.startsWith('black-hole'));
-    assert.deepEqual(silent, ['black-hole r1~r3', 'black-hole r2~r3']);
-    // Only the direction from the client uses the link with the new cost.
+    assert.deepEqual(
+      ['worse', 'better'].map((change) => listCases(report, change)),
+      [['black-hole r1:eth2~r2:eth2'], ['black-hole r1:eth1~r2:eth1']],
+    );
+    // Only r1 has the new cost.
     const sentences = report.differences.flatMap(({ effects }) => effects.map(({ sentence }) => sentence));
     assert.deepEqual(
-      sentences.filter((sentence) => !sentence.includes('from client to r2')),
+      sentences.filter((sentence) => !sentence.includes('from r1 to r2')),
       [],
     );
   });
@@ -46,10 +48,10 @@ describe('chaos review of planted mistakes', function () {
   });
 
   it('reports that a keepalived priority has swapped the roles of the routers', () => {
-    const report = review('vrrpPriority', '--kind node-stop --rate 5/s --hold 10s --recovery 10s');
+    const report = review('vrrpPriority', '--kind carrier-loss --rate 5/s --hold 10s --recovery 10s');
     assert.deepEqual(
       ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
-      [['node-stop r2'], ['no failure'], ['node-stop r1']],
+      [[], ['no failure'], []],
     );
     assert.match(
       readFileSync(join(path(), 'out/review.md'), 'utf8'),

@@ -18,8 +18,13 @@ const ROUTERS = [1, 2, 3];
 const listPeers = (self: number) => ROUTERS.filter((other) => other !== self);
 const getNetwork = (self: number, peer: number) => `10.0.${Math.min(self, peer)}${Math.max(self, peer)}`;
 
+const toFrrNodes = (numbers: number[]) =>
+  Object.fromEntries(
+    numbers.map((self) => [`r${self}`, { image: 'chaos/frr', binds: [`r${self}.conf:/etc/frr/frr.conf`] }]),
+  );
+
 /** Writes three FRR routers. Interface ethN leads to router N, and `configure` returns the further lines of a router. */
-function writeTriangle(directory: string, configure: (self: number) => string[], hosts = {}, hostLinks = []): void {
+function writeTriangle(directory: string, configure: (self: number) => string[]): void {
   mkdirSync(directory, { recursive: true });
   for (const self of ROUTERS) {
     const addresses = listPeers(self).map(
@@ -27,39 +32,30 @@ function writeTriangle(directory: string, configure: (self: number) => string[],
     );
     writeFileSync(join(directory, `r${self}.conf`), `${[...addresses, ...configure(self)].join('\n')}\n`);
   }
-  const routers = ROUTERS.map((self) => [
-    `r${self}`,
-    { image: 'chaos/frr', binds: [`r${self}.conf:/etc/frr/frr.conf`] },
-  ]);
   const links = ROUTERS.flatMap((a) =>
     ROUTERS.slice(a).map((b) => ({ endpoints: [`r${a}:eth${b}`, `r${b}:eth${a}`] })),
   );
-  writeLab(join(directory, 'triangle.clab.yml'), { ...Object.fromEntries(routers), ...hosts }, [
-    ...links,
-    ...hostLinks,
-  ]);
+  writeLab(join(directory, 'triangle.clab.yml'), toFrrNodes(ROUTERS), links);
 }
 
 /** Each function writes a correct lab into a directory, and returns a function that plants the mistake in a copy. */
 export const PLANTED = {
-  /** A client behind r1 talks to the loopback address of r2. */
+  /** Two routers have two links, and OSPF prefers the first one. */
   ospfCost(directory: string) {
+    mkdirSync(directory, { recursive: true });
     const settings = ['area 0', 'network point-to-point', 'hello-interval 1', 'dead-interval 4'];
-    const addPassive = (name: string, address: string) => [
-      `interface ${name}\n ip address ${address}\n ip ospf area 0\n ip ospf passive`,
-    ];
-    const edges = { 1: addPassive('eth1', '10.0.1.1/24'), 2: addPassive('lo', '10.0.0.2/32'), 3: [] };
-    writeTriangle(
-      directory,
-      (self) => [
-        ...listPeers(self).flatMap((peer) => [`interface eth${peer}`, ...settings.map((each) => ` ip ospf ${each}`)]),
-        ...edges[self],
-        'router ospf',
-      ],
-      { client: { exec: ['ip address add 10.0.1.10/24 dev eth1', 'ip route replace default via 10.0.1.1'] } },
-      [{ endpoints: ['client:eth1', 'r1:eth1'] }],
-    );
-    return (copy: string) => edit(join(copy, 'r1.conf'), 'interface eth2\n', 'interface eth2\n ip ospf cost 100\n');
+    for (const self of [1, 2]) {
+      const interfaces = [1, 2].flatMap((link) => [
+        `interface eth${link}`,
+        ` ip address 10.0.${link}.${self}/24`,
+        ...[...settings, `cost ${link}0`].map((each) => ` ip ospf ${each}`),
+      ]);
+      const loopback = ['interface lo', ` ip address 10.0.0.${self}/32`, ' ip ospf area 0'];
+      writeFileSync(join(directory, `r${self}.conf`), `${[...interfaces, ...loopback, 'router ospf'].join('\n')}\n`);
+    }
+    const links = ['eth1', 'eth2'].map((name) => ({ endpoints: [`r1:${name}`, `r2:${name}`] }));
+    writeLab(join(directory, 'pair.clab.yml'), toFrrNodes([1, 2]), links);
+    return (copy: string) => edit(join(copy, 'r1.conf'), 'cost 10', 'cost 100');
   },
 
   bgpNeighbor(directory: string) {
@@ -73,33 +69,42 @@ export const PLANTED = {
   },
 
   vrrpPriority(directory: string) {
-    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
-    for (const priority of [150, 100]) {
-      edit(
-        join(directory, 'gateway-pair.clab.yml'),
-        `${priority}, ADVERT: \${ADVERT:=0.3}`,
-        `${priority}, ADVERT: ${ADVERT_S}`,
-      );
-    }
-    return (copy: string) => edit(join(copy, 'gateway-pair.clab.yml'), 'PRIORITY: 150', 'PRIORITY: 50');
+    writeVrrpPair(directory);
+    return (copy: string) => edit(join(copy, 'pair.clab.yml'), '"PRIORITY":150', '"PRIORITY":50');
   },
 
-  /** The two routers are enough for a mistake that shows without any failure. */
   firewallRule(directory: string) {
-    cpSync(join(LABS, 'gateway-pair/keepalived.conf'), join(directory, 'keepalived.conf'));
-    const toRouter = (host: number, priority: number) => ({
-      image: 'chaos/firewall',
-      env: { PRIORITY: priority, ADVERT: ADVERT_S },
-      binds: ['nftables.conf:/etc/nftables.conf:ro', 'keepalived.conf:/etc/keepalived/keepalived.conf:ro'],
-      exec: [`ip address add 10.0.0.${host}/24 dev eth1`],
-    });
-    writePair(join(directory, 'pair.clab.yml'), { r1: toRouter(1, 150), r2: toRouter(2, 100) });
-    const rules =
-      'table inet filter {\n chain input {\n  type filter hook input priority 0\n  tcp dport 23 drop\n }\n}\n';
-    writeFileSync(join(directory, 'nftables.conf'), rules);
+    writeVrrpPair(directory);
     return (copy: string) => edit(join(copy, 'nftables.conf'), 'tcp dport 23', 'ip protocol vrrp');
   },
 };
+
+/** Writes two firewalls that share an address. They are enough for a mistake that shows without any failure. */
+function writeVrrpPair(directory: string): void {
+  cpSync(join(LABS, 'gateway-pair/keepalived.conf'), join(directory, 'keepalived.conf'));
+  const toRouter = (host: number, priority: number) => ({
+    image: 'chaos/firewall',
+    env: { PRIORITY: priority, ADVERT: ADVERT_S },
+    binds: ['nftables.conf:/etc/nftables.conf:ro', 'keepalived.conf:/etc/keepalived/keepalived.conf:ro'],
+    exec: [`ip address add 10.0.0.${host}/24 dev eth1`],
+  });
+  writePair(join(directory, 'pair.clab.yml'), { r1: toRouter(1, 150), r2: toRouter(2, 100) });
+  const rules =
+    'table inet filter {\n chain input {\n  type filter hook input priority 0\n  tcp dport 23 drop\n }\n}\n';
+  writeFileSync(join(directory, 'nftables.conf'), rules);
+}
+
+/** Writes the bundled gateway of two VRRP routers, with slower advertisements. */
+export function writeGateway(directory: string): void {
+  cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+  for (const priority of [150, 100]) {
+    edit(
+      join(directory, 'gateway-pair.clab.yml'),
+      `${priority}, ADVERT: \${ADVERT:=0.3}`,
+      `${priority}, ADVERT: ${ADVERT_S}`,
+    );
+  }
+}
 
 /** Writes the correct lab into `old`, and the lab with the mistake into `new`. */
 export function writeBothLabs(root: string, name: keyof typeof PLANTED): void {

@@ -8,7 +8,14 @@ describe('a broadcast storm on real bridges and daemons', function () {
   this.timeout(600_000);
 
   it('causes heavy loss in a flat VLAN at twice the trunk rate, and circulates ten frames forever in a loop', async () => {
-    const run = await chaosRun('scenarios/flat-vlan-storm.yml', '--set', 'rate=5k/s', ...WARP);
+    const run = await chaosRun(
+      'scenarios/flat-vlan-storm.yml',
+      '--set',
+      'rate=2500/s',
+      '--set',
+      'trunk=1mbit',
+      ...WARP,
+    );
     const report = onlyReport(run);
     assert.equal(report.verdict.outcome, 'pass', run.output);
     assert.ok(getMeasure(report, 'not-served[storm]') > 30, 'users should lose packets for most of the storm');
@@ -18,7 +25,8 @@ describe('a broadcast storm on real bridges and daemons', function () {
   });
 
   it('crosses VXLAN at up to the link rate, and is stopped by storm control on one port', async () => {
-    const uncontrolled = await chaosRun('scenarios/vxlan-storm.yml', '--set', 'dci=500kbit', ...WARP);
+    const storm = ['scenarios/vxlan-storm.yml', '--set', 'rate=1500/s', '--set', 'dci=500kbit', ...WARP];
+    const uncontrolled = await chaosRun(...storm);
     const report = onlyReport(uncontrolled);
     assert.equal(report.verdict.outcome, 'pass', uncontrolled.output);
     // A tunneled frame has 150 bytes, which allows 417 per second, plus a burst after the underlay was down.
@@ -26,10 +34,9 @@ describe('a broadcast storm on real bridges and daemons', function () {
     assert.ok(crossing > 400 && crossing < 500, String(crossing));
     assert.ok(getMeasure(report, 'not-served') > 50, 'users between the sites should see an outage');
     assert.ok(getMeasure(report, 'underlay-downs') > 0, 'the underlay should fail');
-    // At twelve times the link rate, three consecutive VRRP advertisements are soon lost.
+    // At over three times the link rate, three consecutive VRRP advertisements are soon lost.
     assert.ok(getMeasure(report, 'dual-master') > 0, 'the gateway pair should have two masters');
-    const limited = ['--set', 'dci=2mbit', '--set', 'control=100'];
-    const controlledRun = await chaosRun('scenarios/vxlan-storm.yml', ...limited, ...WARP);
+    const controlledRun = await chaosRun(...storm, '--set', 'control=100');
     const controlled = onlyReport(controlledRun);
     assert.equal(controlled.verdict.outcome, 'pass', controlledRun.output);
     assert.deepEqual(
