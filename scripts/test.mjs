@@ -19,13 +19,12 @@ const require = createRequire(import.meta.url);
 const settings = require('../.mocharc.cjs');
 const { timeoutFor } = require('./test-timeouts.cjs');
 const PRIORITY_MODULE = fileURLToPath(new URL('priority.mjs', import.meta.url));
+const OWN_CPU_MODULE = fileURLToPath(new URL('own-cpu.mjs', import.meta.url));
 const CPU_TIME_MODULE = fileURLToPath(new URL('cpu-time.mjs', import.meta.url));
 const WARM_CHAOS_MODULE = fileURLToPath(new URL('../test/lab/run/warm-chaos.ts', import.meta.url));
 const USAGE = `Usage: npm run test:all -- [SUITE | FILE]... [--except SUITE | FILE]...
 docs/contributing/testing.md lists the suites. For --grep and the other options of mocha, use: npx mocha FILE`;
 const CPUS = availableParallelism();
-/** Each group starts a worker, which loads the sources again. Larger groups leave a CPU idle for longer at the end. */
-const FILES_PER_GROUP = 8;
 
 // mocha starts its workers with the options of this process.
 process.execArgv.splice(0, Infinity, ...settings['node-option'].map((option) => `--${option}`));
@@ -66,7 +65,7 @@ function selectParts() {
 /** @returns the number of failed tests */
 async function runAll() {
   const listFiles = (tag) => parts.filter((part) => part.tag === tag).map(({ file }) => file);
-  // A mocha run has only one title pattern, so each tag gets its own pass. The slow tests fill the end of the first one.
+  // A mocha run has only one title pattern, so each tag gets its own pass. The slow tests run beside the first one.
   let failed = await runPass(listFiles(undefined), undefined, listFiles('slow'));
   for (const tag of TAGS.filter((each) => each !== 'slow')) failed += await runPass(listFiles(tag), tag);
   return failed;
@@ -77,44 +76,27 @@ async function runPass(files, tag, slowFiles = []) {
   const [fast, quick, realTime, warp, browser] = ['fast', 'quick', 'real-time', 'warp', 'browser'].map((suite) =>
     files.filter((file) => getFileSuite(file) === suite),
   );
-  // Fast tests and browser tests use every CPU, so they never run in parallel with real-time labs.
+  // Fast tests and browser tests are never idle, so they do not run in parallel with real-time labs.
   const first = await Promise.all([
     run(fast, CPUS, { tag }),
     // A skipped lab would leave `npm test` green without any real fault.
     run(quick, fast.length > 0 ? Math.ceil(CPUS / 2) : CPUS, { tag, forbidPending: true }),
   ]);
-  const { realTimeRun, warpRuns } = await startLabs(realTime, warp, tag);
-  // The other tests start as soon as one CPU has no more labs to run.
-  await Promise.all([realTimeRun, Promise.race(warpRuns)]);
-  const browserRun = run(browser, Math.min(CPUS, 2), { tag });
-  const slowRun = browserRun.then(() => run(slowFiles, CPUS, { tag: 'slow' }));
-  const rest = await Promise.all([realTimeRun, ...warpRuns, browserRun, slowRun]);
+  const hasPriority = realTime.length > 0 && (await createPriorityGroup());
+  const realTimeRun = run(realTime, CPUS, { tag, require: hasPriority ? [PRIORITY_MODULE] : [] });
+  if (!hasPriority) await realTimeRun;
+  const warpOptions = { tag, require: warp.length > CPUS ? [OWN_CPU_MODULE] : [] };
+  const rest = await Promise.all([
+    realTimeRun,
+    run(warp, CPUS, warpOptions),
+    // These fill the time in which the warp suite waits for a disk, a download or a timeout.
+    realTimeRun.then(async () => {
+      const jobs = warp.length > 0 ? Math.ceil(CPUS / 2) : CPUS;
+      return (await run(browser, Math.min(jobs, 2), { tag })) + (await run(slowFiles, jobs, { tag: 'slow' }));
+    }),
+  ]);
   await removePriorityGroup();
   return [...first, ...rest].reduce((sum, count) => sum + count);
-}
-
-/** @returns promises of the number of failed tests: one for the real-time suite, and one per CPU for the warp suite */
-async function startLabs(realTime, warp, tag) {
-  if (realTime.length === 0) return { realTimeRun: 0, warpRuns: [run(warp, CPUS, { tag })] };
-  const hasPriority = await createPriorityGroup();
-  // Without priority the two suites share the CPUs.
-  const jobs = hasPriority ? CPUS : Math.ceil(CPUS / 2);
-  const realTimeRun = run(realTime, jobs, { tag, require: hasPriority ? [PRIORITY_MODULE] : [] });
-  // A pool of mocha cannot grow, so each CPU takes groups of files from one queue. Some start after the real-time suite.
-  const groups = dealIntoGroups(warp).values();
-  const runWarpOnCpu = async (cpu) => {
-    if (cpu >= Math.max(jobs - 1, 1)) await realTimeRun;
-    let failed = 0;
-    for (const group of groups) failed += await run(group, 1, { tag });
-    return failed;
-  };
-  return { realTimeRun, warpRuns: Array.from({ length: CPUS }, (_, cpu) => runWarpOnCpu(cpu)) };
-}
-
-/** Deals the files like cards, so that the long ones at the start go into different groups. */
-function dealIntoGroups(files) {
-  const count = Math.max(Math.ceil(files.length / FILES_PER_GROUP), 2 * CPUS);
-  return Array.from({ length: count }, (_, group) => files.filter((_file, index) => index % count === group));
 }
 
 /**

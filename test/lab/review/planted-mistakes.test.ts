@@ -25,7 +25,7 @@ describe('chaos review of planted mistakes', function () {
   }
 
   it('reports the link that an OSPF cost has made the best one, and the link that it has relieved', () => {
-    const report = review('ospfCost', '--kind black-hole --rate 10/s --hold 10s --recovery 15s');
+    const report = review('ospfCost', '--kind black-hole --rate 10/s --hold 10s --recovery 15s --jobs 2');
     assert.deepEqual(
       ['worse', 'better'].map((change) => listCases(report, change)),
       [['black-hole r1:eth2~r2:eth2'], ['black-hole r1:eth1~r2:eth1']],
