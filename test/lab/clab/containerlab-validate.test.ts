@@ -90,7 +90,7 @@ describe('written lab files in containerlab 0.79', function () {
     'test/lab/clab/labs/**/*.clab.yml',
     'test/lab/service/**/*.clab.yml',
   ]).sort()) {
-    it(`accepts ${file}, both original and rewritten`, async () => {
+    it(`accepts ${file}, both original and rewritten @extended`, async () => {
       assert.equal(await validate(join(process.cwd(), file)), undefined);
       const document = readDocument(readFileSync(file, 'utf8'), file, { environment: {} });
       // Write it next to the original, so that its binds resolve.

@@ -144,7 +144,7 @@ describe('a run that is paused or keeps its lab', function () {
     assert.deepEqual(labs(), []);
   });
 
-  it('keeps a lab that never became ready until chaos lab down, but not a lab that passed', async () => {
+  it('keeps a lab that never became ready until chaos lab down, but not a lab that passed @extended', async () => {
     const run = await startPausedRun('unready.yml --keep-on-failure --out unready');
     assert.equal(chaos('lab', 'down').status, 0);
     assert.equal(await run.code, 2, run.screen());

@@ -111,7 +111,7 @@ describe('the first run of a Compose file, as a user without privileges', () => 
     assert.match(run(home, ['images', 'pull', `${server}/box:arm`], 69), /hint: .*this machine's platform/);
   });
 
-  it("uses the login in Docker's credential store", () => {
+  it("uses the login in Docker's credential store @extended", () => {
     const home = createHome({
       '.docker/config.json': { auths: { [server]: {} }, credsStore: 'file' },
       'docker-credential-file': `#!/bin/sh\n[ "$1 $(cat)" = 'get ${server}' ] && echo '${JSON.stringify(LOGIN)}'`,
@@ -120,7 +120,7 @@ describe('the first run of a Compose file, as a user without privileges', () => 
     assertSameAsUmoci(home);
   });
 
-  it('imports an OCI archive', () => {
+  it('imports an OCI archive @extended', () => {
     const home = createHome();
     sh(
       'skopeo --insecure-policy copy oci:layout:amd64 oci:single:1; chmod -R a+rX single; tar -cf oci.tar -C single .',

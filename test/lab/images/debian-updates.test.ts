@@ -58,7 +58,7 @@ describe('packages from a Debian mirror that changes', function () {
   /** Returns the variable that enables snapshot mode. */
   const snapshotMode = () => ({ CHAOS_DEBIAN_SNAPSHOT: server.url });
 
-  it('upgrades a package of the image only if a new package needs it', async () => {
+  it('upgrades a package of the image only if a new package needs it @extended', async () => {
     const other = server.buildPackage('other', '1', { Depends: 'lib' });
     server.publish({ main: [other], security: [lib[2], tool[2]] });
     const image = { installed: [lib[1]], builtIn: [lib[1], tool[1]] };
@@ -67,7 +67,7 @@ describe('packages from a Debian mirror that changes', function () {
     assert.match(messages.join(), /lib 2 instead of 1, tool 2 instead of 1.*CHAOS_DEBIAN_SNAPSHOT=1/);
   });
 
-  it('replaces a locked dependency that is still in the archive but too old', async () => {
+  it('replaces a locked dependency that is still in the archive but too old @extended', async () => {
     server.publish({ main: [lib[1]], security: [lib[2], tool[2]] });
     assert.deepEqual(await add(['tool'], { builtIn: [lib[1]] }), ['lib 2', 'tool 2']);
   });
@@ -78,7 +78,7 @@ describe('packages from a Debian mirror that changes', function () {
     assert.deepEqual(await add(['tool'], image), ['lib 1', 'tool 1']);
   });
 
-  it('names the unmet dependency when apt finds no solution', async () => {
+  it('names the unmet dependency when apt finds no solution @extended', async () => {
     server.publish({ main: [lib[1]], security: [tool[2]] });
     await assert.rejects(add(['tool'], { installed: [lib[1]] }), {
       message: /apt cannot install tool:\n.*tool : Depends: lib \(= 2\)/,
@@ -93,7 +93,7 @@ describe('packages from a Debian mirror that changes', function () {
   });
 
   describe('in snapshot mode', () => {
-    it('requests no snapshot while the mirror has the locked versions', async () => {
+    it('requests no snapshot while the mirror has the locked versions @extended', async () => {
       server.publish({ main: [lib[1]], security: [lib[2]] });
       assert.deepEqual(await add(['lib'], { builtIn: [lib[1]], env: snapshotMode() }), ['lib 1']);
       assert.ok(!server.requests.some((request) => request.startsWith('/archive')));
@@ -105,13 +105,13 @@ describe('packages from a Debian mirror that changes', function () {
       assert.deepEqual(await add(['tool'], { builtIn: [lib[1]], env: snapshotMode() }), ['lib 1', 'tool 1']);
     });
 
-    it('works without the mirror, and tries the snapshot of the next day', async () => {
+    it('works without the mirror, and tries the snapshot of the next day @extended', async () => {
       server.publish({ time: TIME, main: [lib[0]] });
       server.publish({ time: '20240103T030405Z', main: [lib[1]] });
       assert.deepEqual(await add(['lib'], { lab: [lib[1]], env: snapshotMode() }), ['lib 1']);
     });
 
-    it('fails and names the versions that no snapshot has', async () => {
+    it('fails and names the versions that no snapshot has @extended', async () => {
       server.publish({ security: [lib[3], tool[3]] });
       server.publish({ time: TIME, security: [lib[2], tool[2]] });
       await assert.rejects(
@@ -128,7 +128,7 @@ describe('packages from a Debian mirror that changes', function () {
     });
   });
 
-  it("builds images across an update, for a user's PATH, TMPDIR and proxy", async () => {
+  it("builds images across an update, for a user's PATH, TMPDIR and proxy @extended", async () => {
     const [base] = await ensureBuiltInImages(['base'], {
       environment: process.env,
       progress: () => {},

@@ -151,7 +151,7 @@ describe('foreign images', function () {
     assert.deepEqual(digests[0], digests[2]);
   });
 
-  it('imports and removes an image during a build, and leaves the files of the build alone', () => {
+  it('imports and removes an image during a build, and leaves the files of the build alone @extended', () => {
     const { env, store } = newCache();
     const unfinished = [join(store, 'work-build'), join(store, 'layers', '0'.repeat(16))];
     for (const path of unfinished) mkdirSync(path, { recursive: true });
@@ -165,7 +165,7 @@ describe('foreign images', function () {
     assert.ok(unfinished.every(existsSync));
   });
 
-  it('pulls the same image in several processes at once', async () => {
+  it('pulls the same image in several processes at once @extended', async () => {
     const { env, store } = newCache();
     const pull = () =>
       promisify(execFile)(process.execPath, [main, 'images', 'pull', name], { env: { ...process.env, ...env } });
@@ -224,7 +224,7 @@ describe('foreign images', function () {
     });
   }
 
-  it('leaves nothing behind when the disk is full', () => {
+  it('leaves nothing behind when the disk is full @extended', () => {
     const { env, store } = newCache();
     mkdirSync(store, { recursive: true });
     const script = 'mount -t tmpfs -o size=2m tmpfs "$0" && "$@"; code=$?; ls "$0"/*; exit $code';

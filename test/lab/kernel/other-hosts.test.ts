@@ -103,7 +103,7 @@ describe('chaos on an imitation of another host', () => {
       assert.equal(exitCode, 0, all);
     });
 
-    it('runs a lab on the host kernel from a directory below /run', async () => {
+    it('runs a lab on the host kernel from a directory below /run @extended', async () => {
       const { exitCode, all } = await runScript(`
         mount -t tmpfs runner /run
         mount --mkdir --bind . /run/runner

@@ -82,7 +82,7 @@ describe('two ordinary users and root on one host', function () {
     await host.remove();
   });
 
-  it("runs root's images on the host kernel, without a network", async () => {
+  it("runs root's images on the host kernel, without a network @extended", async () => {
     const checkHostNode = async () => {
       const { checks } = JSON.parse((await chaos(ann, 'doctor', '--json', homePath(ann, 'duo.yml'))).out);
       return checks.find(({ name }) => name === "a node on the host's kernel").detail;

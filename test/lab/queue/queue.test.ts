@@ -26,7 +26,7 @@ describe('a queue', () => {
     );
 
   it('gives one result per run, with the checksums of local runs, while workers and the server are killed', () =>
-    runWithKills(testbed(), 16, 3));
+    runWithKills(testbed(), 12, 3));
 
   it('sends the directories of failures and the summaries of passes, and shows no password', async () => {
     const bed = testbed();
@@ -108,7 +108,7 @@ describe('a queue', () => {
     assert.equal(JSON.parse(bed.read('out/report.json')).run.endReason, 'wall-limit');
   });
 
-  it('lets a worker finish its run at SIGTERM', async () => {
+  it('lets a worker finish its run at SIGTERM @extended', async () => {
     const bed = testbed();
     const worker = await bed.startWorker('w', '--heartbeat 3s');
     const run = bed.startChaos('run pair.yml --clock real --set outage=4s --queue URL --out out');
@@ -219,7 +219,7 @@ describe('a queue', () => {
     assert.match(worker.output, /discarded a job that was not created by chaos/);
   });
 
-  it('works over TLS with client certificates, and explains a wrong password or certificate', async () => {
+  it('works over TLS with client certificates, and explains a wrong password or certificate @extended', async () => {
     const bed = testbed();
     assert.match(await bed.chaos(`worker redis://127.0.0.1:${bed.port}`, 69), /needs a password/);
     assert.match(

@@ -108,7 +108,7 @@ describe('commands with --on', () => {
     assert.deepEqual(testbed.listLeftovers(), []);
   });
 
-  it('plan and reject scenarios like local commands', async () => {
+  it('plan and reject scenarios like local commands @extended', async () => {
     assert.deepEqual(
       await testbed.chaos('plan two-nodes.yml --on labhost'),
       assertPassed(await testbed.chaos('plan two-nodes.yml')),
@@ -128,7 +128,7 @@ describe('commands with --on', () => {
     );
   });
 
-  it('start a lab, run commands in it, and stop it', async () => {
+  it('start a lab, run commands in it, and stop it @extended', async () => {
     testbed.write('motd', 'from the laptop\n');
     bind('motd:/etc/motd');
     const { err } = assertPassed(await testbed.chaos('lab up -d two-nodes.clab.yml --kernel embedded --on labhost'));

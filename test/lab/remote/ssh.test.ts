@@ -63,7 +63,7 @@ describe('SSH connection to a lab host', () => {
     assertFailed(await validate('labhost', environment), 69, /cannot log in to labhost as lab/);
   });
 
-  it("falls back to the system's ssh for a ProxyCommand or a key with a passphrase", async () => {
+  it("falls back to the system's ssh for a ProxyCommand or a key with a passphrase @extended", async () => {
     configure('Host labhost', 'ProxyCommand ssh -W %h:%p jump');
     assertFailed(await validateWithSsh2('labhost'), 69, /system ssh was used/);
     assertPassed(await validate('labhost'));
@@ -189,7 +189,7 @@ describe('SSH connection to a lab host', () => {
       assert.deepEqual(testbed.list('/srv/lab/.local'), []);
     });
 
-    it('installs everything with --install, without a network, and produces the same run', async () => {
+    it('installs everything with --install, without a network, and produces the same run @extended', async () => {
       const { err } = assertPassed(await testbed.chaos('run two-nodes.yml --on bare --install --out remote-run'));
       assert.match(
         err,

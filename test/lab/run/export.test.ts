@@ -96,7 +96,7 @@ describe('chaos export', function () {
     assert.match(exportError('absent/x.tar.gz'), /the directory \S*absent does not exist/);
   });
 
-  it('stops a debug command whose output has no reader', () => {
+  it('stops a debug command whose output has no reader @extended', () => {
     const script = '"$@" -- yes | head -1; exit "${PIPESTATUS[0]}"';
     const debug = [process.execPath, main, 'debug', 'original', '--at', '1s'];
     const { status, stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...debug], {

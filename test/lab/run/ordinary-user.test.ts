@@ -67,7 +67,7 @@ describe('an ordinary user', function () {
     assert.equal(new Set(digests).size, 1, digests.join(' '));
   });
 
-  it('runs a lab without HOME, as in a service with a dynamic user', () => {
+  it('runs a lab without HOME, as in a service with a dynamic user @extended', () => {
     const cwd = join(base, 'no-home');
     mkdirSync(cwd);
     chownSync(cwd, USERS[1], USERS[1]);

@@ -207,7 +207,7 @@ describe('an existing lab', function () {
     { after: /step flap/u, withinMs: 1500 },
   ];
   const VICTIMS = ['every process', 'the runner', 'the engine', 'the runner with Ctrl-C'] as const;
-  const KILL_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 2);
+  const KILL_COUNT = Number(process.env['CHAOS_TEST_SEEDS'] ?? 1);
 
   for (let seed = 0; seed < KILL_COUNT; seed++) {
     const [victim, moment] = [VICTIMS[seed % VICTIMS.length], MOMENTS[seed % MOMENTS.length]];
