@@ -157,7 +157,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('keeps its filters in the URL for back, forward and reload', async () => {
+  it('keeps its filters in the URL for back, forward and reload @extended', async () => {
     const { page } = await open('sample.html');
     await page.getByRole('combobox', { name: 'Scenario' }).selectOption('flaky-wan');
     await page.waitForSelector('#measures');
@@ -179,7 +179,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('searches while typing, without a history entry per letter', async () => {
+  it('searches while typing, without a history entry per letter @extended', async () => {
     const { page } = await open('sample.html');
     const before = await page.evaluate('history.length');
     await page.getByRole('searchbox').pressSequentially('acknowledged orders');
@@ -191,7 +191,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('shows a new filter before the browser runs its next task', async () => {
+  it('shows a new filter before the browser runs its next task @extended', async () => {
     const { page } = await open('sample.html');
     const rowCount = await page.evaluate(`location.hash = '#scenario=flaky-wan';
       Promise.resolve().then(() => document.querySelectorAll('.board-row').length)`);
@@ -210,7 +210,7 @@ describe('index.html in a browser', function () {
     await page.context().close();
   });
 
-  it('moves between batches and rows with the arrow keys, and opens a cell with Enter', async () => {
+  it('moves between batches and rows with the arrow keys, and opens a cell with Enter @extended', async () => {
     const { page } = await open('sample.html');
     const focusedLabel = () => page.evaluate('document.activeElement.getAttribute("aria-label")');
     await page.locator('.board-row').first().locator('a.cell[tabindex="0"]').focus();
@@ -328,7 +328,7 @@ describe('index.html in a browser', function () {
     });
   }
 
-  it('prints without its controls', async () => {
+  it('prints without its controls @extended', async () => {
     const { page } = await open('sample.html');
     await page.emulateMedia({ media: 'print' });
     assert.equal(await page.locator('.filters').isVisible(), false);

@@ -188,7 +188,7 @@ describe('the layout of report.html', function () {
     [390, 844],
   ]) {
     // prettier-ignore
-    it(`shows a clicked row with its events and the topology (${width} x ${height})`, async () => {
+    it(`shows a clicked row with its events and the topology (${width} x ${height}) @extended`, async () => {
       await open('four-probes.html', { width, height });
       const rows = page.locator('.tl-row[data-row]');
       for (const row of [rows.last(), rows.first(), page.locator('[data-row="lane core.full"]')]) {
@@ -250,7 +250,7 @@ describe('the layout of report.html', function () {
     assert.equal(await rows.count(), 2);
   });
 
-  it('folds ARP rows without a dropped packet', async () => {
+  it('folds ARP rows without a dropped packet @extended', async () => {
     await open('one-probe.html');
     const rows = page.locator('[data-row^="track arp"] [aria-label$=" 0 dropped"]');
     assert.equal(await rows.count(), 0);
@@ -258,7 +258,7 @@ describe('the layout of report.html', function () {
     assert.ok((await rows.count()) > 0);
   });
 
-  it('opens a section from the navigation, and keeps the selected time', async () => {
+  it('opens a section from the navigation, and keeps the selected time @extended', async () => {
     await open('failing.html', { hash: '#t=213s' });
     await link('Measures').click();
     assert.deepEqual(await openSections(), ['Measures']);
@@ -266,7 +266,7 @@ describe('the layout of report.html', function () {
     assert.equal(new URL(page.url()).hash, '#t=213s');
   });
 
-  it('opens the section in the URL fragment, and scrolls to it', async () => {
+  it('opens the section in the URL fragment, and scrolls to it @extended', async () => {
     await open('failing.html', { hash: '#measures' });
     await waitUntil(page, `Math.abs(document.getElementById('measures').getBoundingClientRect().top) < 50`);
     assert.deepEqual(await openSections(), ['Measures']);
@@ -274,7 +274,7 @@ describe('the layout of report.html', function () {
     await page.locator('.fault-verification table').waitFor();
   });
 
-  it('opens every section for printing, and closes them again', async () => {
+  it('opens every section for printing, and closes them again @extended', async () => {
     await open('failing.html');
     await link('Measures').click();
     await page.evaluate(`dispatchEvent(new Event('beforeprint'))`);
@@ -294,7 +294,7 @@ describe('the layout of report.html', function () {
     });
   }
 
-  it('aligns the directions in the fault table', async () => {
+  it('aligns the directions in the fault table @extended', async () => {
     await open('failing.html');
     await link('Fault verification').click();
     const leftOffsets = await page.evaluate<number[]>(

@@ -131,7 +131,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('zooms by dragging, and shows the whole run again with a button', async () => {
+  it('zooms by dragging, and shows the whole run again with a button @extended', async () => {
     const { page } = await open('sample.html');
     const ticks = (): Promise<string[]> => page.locator('.tl-axis text').allTextContents();
     const before = await ticks();
@@ -165,7 +165,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('reaches every control with Tab', async () => {
+  it('reaches every control with Tab @extended', async () => {
     const { page } = await open('sample.html');
     await page.evaluate(`document.querySelectorAll('details').forEach((details) => { details.open = true; })`);
     const controlCount = await page.evaluate(
@@ -227,7 +227,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('steps through the picked times with back and forward', async () => {
+  it('steps through the picked times with back and forward @extended', async () => {
     const { page } = await open('sample.html');
     const violationButtons = page.locator('.check.fail .when button');
     await violationButtons.nth(0).click();
@@ -249,7 +249,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('opens at the time in a link, and warns if that time is not in the run', async () => {
+  it('opens at the time in a link, and warns if that time is not in the run @extended', async () => {
     const { page } = await open('sample.html#t=213s&from=200s&to=230s');
     assert.match(await page.locator('#log').innerText(), /around 213 s/);
     assert.equal(await page.locator('.events.open').isVisible(), true);
@@ -266,7 +266,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('selects the row of a link, undoes a zoom with Back, and keeps the keyboard in the events', async () => {
+  it('selects the row of a link, undoes a zoom with Back, and keeps the keyboard in the events @extended', async () => {
     const { page } = await open('sample.html#t=213s&row=lane+gw.masters');
     await page.locator('[data-row="lane gw.masters"][data-selected]').waitFor();
     await page.getByRole('button', { name: 'Zoom in' }).click();
@@ -298,7 +298,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('copies a link to the current time', async () => {
+  it('copies a link to the current time @extended', async () => {
     const { page } = await open('sample.html#t=213s');
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await page.keyboard.press('c');
@@ -307,7 +307,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('has shortcuts for violations, zoom, the cursor and events, except while typing', async () => {
+  it('has shortcuts for violations, zoom, the cursor and events, except while typing @extended', async () => {
     const { page, problems } = await open('sample.html');
     await page.keyboard.press('n');
     const title = page.locator('#log');
@@ -363,7 +363,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('fits the width of a printed page', async () => {
+  it('fits the width of a printed page @extended', async () => {
     const { page } = await open('sample.html#t=213s');
     // The width of A4 without margins.
     await page.setViewportSize({ width: 688, height: 1000 });
@@ -376,7 +376,7 @@ describe('report.html in a browser', function () {
     await page.context().close();
   });
 
-  it('prints in full, without its controls', async () => {
+  it('prints in full, without its controls @extended', async () => {
     const { page } = await open('sample.html');
     await page.emulateMedia({ media: 'print' });
     assert.equal(await page.locator('.tools:visible').count(), 0);

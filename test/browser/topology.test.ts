@@ -86,7 +86,7 @@ describe('the topology in report.html', function () {
   });
 
   for (const motion of ['reduce', 'no-preference'] as const) {
-    it(`plays to the end and can be paused (motion: ${motion})`, async () => {
+    it(`plays to the end and can be paused (motion: ${motion}) @extended`, async () => {
       const page = await open('small.html', motion);
       await page.getByLabel('Speed').selectOption('fast');
       await page.getByRole('button', { name: 'Play' }).click();
@@ -112,7 +112,7 @@ describe('the topology in report.html', function () {
     await page.context().close();
   });
 
-  it('fills the window on request, zooms, pans and then shows the names of hundreds of nodes', async () => {
+  it('fills the window on request, zooms, pans and then shows the names of hundreds of nodes @extended', async () => {
     const page = await open('large.html');
     const diagram = async () => (await page.locator('svg.net').boundingBox())!;
     const small = await diagram();
@@ -134,7 +134,7 @@ describe('the topology in report.html', function () {
     await page.context().close();
   });
 
-  it('shows the cursor of a link among the events, and the names of a tall lab at full size in the whole window', async () => {
+  it('shows the cursor of a link among the events, and the names of a tall lab at full size in the whole window @extended', async () => {
     const page = await open('tall.html#t=213s');
     await page.evaluate('new Promise(requestAnimationFrame)');
     const [list, row] = await Promise.all(

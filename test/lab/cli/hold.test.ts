@@ -105,7 +105,7 @@ describe('a run that is paused or keeps its lab', function () {
     assert.deepEqual(labs(), []);
   });
 
-  it('stops gracefully when a closed terminal sends SIGHUP twice', async () => {
+  it('stops gracefully when a closed terminal sends SIGHUP twice @extended', async () => {
     const run = await startPausedRun('good.yml --pause-at hole --out hung-up');
     const [{ pid }] = labs();
     process.kill(pid, 'SIGHUP');

@@ -151,7 +151,7 @@ describe('image store', () => {
     }
   });
 
-  it('reports the image that an import replaces', () => {
+  it('reports the image that an import replaces @extended', () => {
     const before = storeLegacyImage('acme/tool:1', 'before');
     const digest = writeLayer(join(work.path(), 'layer'), 'after');
     execFileSync('mv', [join(work.path(), 'layer'), join(work.path(), digest)]);

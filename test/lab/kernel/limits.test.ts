@@ -32,7 +32,7 @@ describe('resource limits', function () {
     ['ulimit -n 140', /needs \d+ open files, but ulimit -Hn allows only 140/],
   ] as const;
   for (const [limit, pattern] of limits)
-    it(`${limit} is reported before the run starts, and by doctor`, () => {
+    it(`${limit} is reported before the run starts, and by doctor @extended`, () => {
       const scenario = join(root, 'scenarios/two-nodes.yml');
       const { status, stderr } = runWithLimit(limit, 'run', scenario, '--quiet', '--out', 'run');
       assert.equal(status, 69, String(stderr));

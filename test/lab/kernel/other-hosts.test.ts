@@ -138,7 +138,7 @@ describe('chaos on an imitation of another host', () => {
       assert.doesNotMatch(all, /internal error/);
     });
 
-    it('completes chaos doctor without a temporary directory', async () => {
+    it('completes chaos doctor without a temporary directory @extended', async () => {
       const { exitCode, all } = await runScript('TMPDIR=$PWD/missing chaos doctor ./cut.yml');
       assert.equal(exitCode, 0, all);
       assert.match(all, /missing is not a writable directory/);

@@ -40,7 +40,7 @@ describe('the tests of docs/guides/library.md', function () {
     assert.deepEqual([status, passes.length, failures], [0, 1, []]);
   });
 
-  it('pass in node:test as shown', () => {
+  it('pass in node:test as shown @extended', () => {
     const { status, stdout } = runExample('node:test');
     assert.equal(status, 0, stdout);
     assert.match(stdout, /pass 1$/m);
