@@ -10,8 +10,8 @@ const RESOLUTION_MS = 1;
 const FROM_MS = 50;
 /** After this time a node is stopped, together with its reference monitor. */
 const UNTIL_MS = 26_900;
-/** The reference monitor cannot read while `conntrack -F` runs, so it dates all events of the flush at its end. */
-const FLUSH = { fromMs: 24_250, toMs: 24_253 };
+/** A reference monitor needs at most this long for an event. In a burst, as after `conntrack -F`, it falls behind. */
+const MS_PER_EVENT = 0.2;
 const FW_A_MAC = '02:00:00:00:00:0a';
 const NODE_BY_MAC = { [FW_A_MAC]: 'fw-a', '02:00:00:00:00:0b': 'fw-b' };
 
@@ -40,6 +40,15 @@ function replay(lines, read) {
   return lines.map((line) => ({ ms: line.ms, value: read(line) }));
 }
 
+/** Adds the time since which the monitor has been busy. An event that it reads in a burst can be that old. */
+function addEarliestTimes(steps) {
+  let earliestMs = 0;
+  return steps.map((step, i) => {
+    if (i === 0 || step.ms - steps[i - 1].ms > MS_PER_EVENT) earliestMs = step.ms;
+    return { ...step, earliestMs };
+  });
+}
+
 function getChanges(steps) {
   return steps.filter(({ value, ms }, i) => value !== steps[i - 1]?.value && ms >= FROM_MS && ms < UNTIL_MS);
 }
@@ -63,17 +72,18 @@ for (const seed of crossCheckSeeds) {
      */
     function assertSame(signal, reference) {
       const observedChanges = getChanges(getSignalSteps(events, signal));
-      const referenceChanges = getChanges(reference.map(({ ms, value }) => ({ ms: ms - epochMs, value })));
+      const referenceChanges = getChanges(
+        addEarliestTimes(reference.map(({ ms, value }) => ({ ms: ms - epochMs, value }))),
+      );
       assert.ok(referenceChanges.length >= 4, `${signal} did not flap`);
       assert.deepEqual(
         observedChanges.map(({ value }) => value),
         referenceChanges.map(({ value }) => value),
         signal,
       );
-      const errorsMs = referenceChanges.map(({ ms: latestMs }, i) => {
-        const earliestMs = latestMs > FLUSH.fromMs && latestMs < FLUSH.toMs ? FLUSH.fromMs : latestMs;
-        return Math.max(earliestMs - observedChanges[i].ms, observedChanges[i].ms - latestMs);
-      });
+      const errorsMs = referenceChanges.map(({ ms: latestMs, earliestMs }, i) =>
+        Math.max(earliestMs - observedChanges[i].ms, observedChanges[i].ms - latestMs),
+      );
       const maxErrorMs = Math.max(...errorsMs);
       assert.ok(maxErrorMs <= RESOLUTION_MS, `${signal} is off by ${maxErrorMs} ms`);
     }

@@ -43,7 +43,7 @@ timeline:
       - duplicate-ip: { link: 'client:eth1', toward: client, address: 'fd01::1', every: 1700ms }
       - mac-flapping: { link: 'fw-b:eth1', toward: outside, of: 'fw-a:eth1', every: 700ms }
   - { id: unplugged, at: 21s, for: 1500ms, carrier-loss: { link: 'client:eth1' } }
-  # No probe sends at this time. Starting the command takes about 1 ms, during which the reference monitor cannot read.
+  # No probe sends at this time.
   - { id: flushed, at: 24250ms, act: { as: fw-a, argv: [conntrack, -F] } }
   # The reference monitor of fw-b stops with its node.
   - { id: stopped, at: 27s, for: 2s, node-stop: { node: fw-b } }
