@@ -28,7 +28,7 @@ describe('public labs on the host kernel', function () {
     labs.down('ring');
   });
 
-  it('exchange: every member learns all other routes across a named bridge @extended', () => {
+  it('exchange: every member learns all other routes across a named bridge', () => {
     labs.up(`${LABS}/exchange/exchange.clab.yml`, 'exchange');
     for (const loopback of ['10.0.0.2', '10.0.0.3']) {
       labs.execUntilSuccess('exchange', 'peer1', 'ping', '-c1', '-W1', '-I', '10.0.0.1', loopback);
@@ -55,7 +55,7 @@ describe('public labs on the host kernel', function () {
     labs.down('stretched');
   });
 
-  it('flat-switch: nodes derived from each other get three distinct addresses @extended', () => {
+  it('flat-switch: nodes derived from each other get three distinct addresses', () => {
     labs.up(`${LABS}/flat-switch/flat-switch.clab.yml`, 'flat');
     for (const address of ['10.66.0.11', '10.66.0.13']) {
       const result = labs.exec('flat', 'attacker', 'ping', '-c1', '-W2', address);

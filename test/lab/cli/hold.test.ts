@@ -105,7 +105,7 @@ describe('a run that is paused or keeps its lab', function () {
     assert.deepEqual(labs(), []);
   });
 
-  it('stops gracefully when a closed terminal sends SIGHUP twice @extended', async () => {
+  it('stops gracefully when a closed terminal sends SIGHUP twice', async () => {
     const run = await startPausedRun('good.yml --pause-at hole --out hung-up');
     const [{ pid }] = labs();
     process.kill(pid, 'SIGHUP');
@@ -144,7 +144,7 @@ describe('a run that is paused or keeps its lab', function () {
     assert.deepEqual(labs(), []);
   });
 
-  it('keeps a lab that never became ready until chaos lab down, but not a lab that passed @extended', async () => {
+  it('keeps a lab that never became ready until chaos lab down, but not a lab that passed', async () => {
     const run = await startPausedRun('unready.yml --keep-on-failure --out unready');
     assert.equal(chaos('lab', 'down').status, 0);
     assert.equal(await run.code, 2, run.screen());

@@ -70,7 +70,7 @@ describe('a manually managed lab', function () {
     assert.deepEqual(readdirSync(join(runtimeDirectory, 'chaos-labs')), []);
   });
 
-  it('works the same in the embedded kernel as on the host kernel @extended', async function () {
+  it('works the same in the embedded kernel as on the host kernel', async function () {
     if ((await findKernel()) === undefined) {
       assert(process.env['CHAOS_TESTS_SKIP_NOTHING'] === undefined, 'there is no embedded kernel');
       this.skip();

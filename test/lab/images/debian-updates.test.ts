@@ -58,7 +58,7 @@ describe('packages from a Debian mirror that changes', function () {
   /** Returns the variable that enables snapshot mode. */
   const snapshotMode = () => ({ CHAOS_DEBIAN_SNAPSHOT: server.url });
 
-  it('upgrades a package of the image only if a new package needs it @extended', async () => {
+  it('upgrades a package of the image only if a new package needs it', async () => {
     const other = server.buildPackage('other', '1', { Depends: 'lib' });
     server.publish({ main: [other], security: [lib[2], tool[2]] });
     const image = { installed: [lib[1]], builtIn: [lib[1], tool[1]] };
@@ -67,7 +67,7 @@ describe('packages from a Debian mirror that changes', function () {
     assert.match(messages.join(), /lib 2 instead of 1, tool 2 instead of 1.*CHAOS_DEBIAN_SNAPSHOT=1/);
   });
 
-  it('replaces a locked dependency that is still in the archive but too old @extended', async () => {
+  it('replaces a locked dependency that is still in the archive but too old', async () => {
     server.publish({ main: [lib[1]], security: [lib[2], tool[2]] });
     assert.deepEqual(await add(['tool'], { builtIn: [lib[1]] }), ['lib 2', 'tool 2']);
   });
@@ -111,7 +111,7 @@ describe('packages from a Debian mirror that changes', function () {
       assert.deepEqual(await add(['lib'], { lab: [lib[1]], env: snapshotMode() }), ['lib 1']);
     });
 
-    it('fails and names the versions that no snapshot has @extended', async () => {
+    it('fails and names the versions that no snapshot has', async () => {
       server.publish({ security: [lib[3], tool[3]] });
       server.publish({ time: TIME, security: [lib[2], tool[2]] });
       await assert.rejects(

@@ -151,7 +151,7 @@ describe('foreign images', function () {
     assert.deepEqual(digests[0], digests[2]);
   });
 
-  it('imports and removes an image during a build, and leaves the files of the build alone @extended', () => {
+  it('imports and removes an image during a build, and leaves the files of the build alone', () => {
     const { env, store } = newCache();
     const unfinished = [join(store, 'work-build'), join(store, 'layers', '0'.repeat(16))];
     for (const path of unfinished) mkdirSync(path, { recursive: true });
@@ -224,7 +224,7 @@ describe('foreign images', function () {
     });
   }
 
-  it('leaves nothing behind when the disk is full @extended', () => {
+  it('leaves nothing behind when the disk is full', () => {
     const { env, store } = newCache();
     mkdirSync(store, { recursive: true });
     const script = 'mount -t tmpfs -o size=2m tmpfs "$0" && "$@"; code=$?; ls "$0"/*; exit $code';

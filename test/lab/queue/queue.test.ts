@@ -108,7 +108,7 @@ describe('a queue', () => {
     assert.equal(JSON.parse(bed.read('out/report.json')).run.endReason, 'wall-limit');
   });
 
-  it('lets a worker finish its run at SIGTERM @extended', async () => {
+  it('lets a worker finish its run at SIGTERM', async () => {
     const bed = testbed();
     const worker = await bed.startWorker('w', '--heartbeat 3s');
     const run = bed.startChaos('run pair.yml --clock real --set outage=4s --queue URL --out out');

@@ -189,7 +189,7 @@ describe('SSH connection to a lab host', () => {
       assert.deepEqual(testbed.list('/srv/lab/.local'), []);
     });
 
-    it('installs everything with --install, without a network, and produces the same run @extended', async () => {
+    it('installs everything with --install, without a network, and produces the same run', async () => {
       const { err } = assertPassed(await testbed.chaos('run two-nodes.yml --on bare --install --out remote-run'));
       assert.match(
         err,

@@ -48,10 +48,10 @@ describe('chaos review of planted mistakes', function () {
   });
 
   it('reports that a keepalived priority has swapped the roles of the routers', () => {
-    const report = review('vrrpPriority', '--kind carrier-loss --rate 5/s --hold 10s --recovery 10s');
+    const report = review('vrrpPriority', '--kind node-stop --rate 5/s --hold 10s --recovery 10s');
     assert.deepEqual(
       ['worse', 'changed', 'better'].map((change) => listCases(report, change)),
-      [[], ['no failure'], []],
+      [['node-stop r2'], ['no failure'], ['node-stop r1']],
     );
     assert.match(
       readFileSync(join(path(), 'out/review.md'), 'utf8'),

@@ -69,42 +69,33 @@ export const PLANTED = {
   },
 
   vrrpPriority(directory: string) {
-    writeVrrpPair(directory);
-    return (copy: string) => edit(join(copy, 'pair.clab.yml'), '"PRIORITY":150', '"PRIORITY":50');
+    cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
+    for (const priority of [150, 100]) {
+      edit(
+        join(directory, 'gateway-pair.clab.yml'),
+        `${priority}, ADVERT: \${ADVERT:=0.3}`,
+        `${priority}, ADVERT: ${ADVERT_S}`,
+      );
+    }
+    return (copy: string) => edit(join(copy, 'gateway-pair.clab.yml'), 'PRIORITY: 150', 'PRIORITY: 50');
   },
 
+  /** The two routers are enough for a mistake that shows without any failure. */
   firewallRule(directory: string) {
-    writeVrrpPair(directory);
+    cpSync(join(LABS, 'gateway-pair/keepalived.conf'), join(directory, 'keepalived.conf'));
+    const toRouter = (host: number, priority: number) => ({
+      image: 'chaos/firewall',
+      env: { PRIORITY: priority, ADVERT: ADVERT_S },
+      binds: ['nftables.conf:/etc/nftables.conf:ro', 'keepalived.conf:/etc/keepalived/keepalived.conf:ro'],
+      exec: [`ip address add 10.0.0.${host}/24 dev eth1`],
+    });
+    writePair(join(directory, 'pair.clab.yml'), { r1: toRouter(1, 150), r2: toRouter(2, 100) });
+    const rules =
+      'table inet filter {\n chain input {\n  type filter hook input priority 0\n  tcp dport 23 drop\n }\n}\n';
+    writeFileSync(join(directory, 'nftables.conf'), rules);
     return (copy: string) => edit(join(copy, 'nftables.conf'), 'tcp dport 23', 'ip protocol vrrp');
   },
 };
-
-/** Writes two firewalls that share an address. They are enough for a mistake that shows without any failure. */
-function writeVrrpPair(directory: string): void {
-  cpSync(join(LABS, 'gateway-pair/keepalived.conf'), join(directory, 'keepalived.conf'));
-  const toRouter = (host: number, priority: number) => ({
-    image: 'chaos/firewall',
-    env: { PRIORITY: priority, ADVERT: ADVERT_S },
-    binds: ['nftables.conf:/etc/nftables.conf:ro', 'keepalived.conf:/etc/keepalived/keepalived.conf:ro'],
-    exec: [`ip address add 10.0.0.${host}/24 dev eth1`],
-  });
-  writePair(join(directory, 'pair.clab.yml'), { r1: toRouter(1, 150), r2: toRouter(2, 100) });
-  const rules =
-    'table inet filter {\n chain input {\n  type filter hook input priority 0\n  tcp dport 23 drop\n }\n}\n';
-  writeFileSync(join(directory, 'nftables.conf'), rules);
-}
-
-/** Writes the bundled gateway of two VRRP routers, with slower advertisements. */
-export function writeGateway(directory: string): void {
-  cpSync(join(LABS, 'gateway-pair'), directory, { recursive: true });
-  for (const priority of [150, 100]) {
-    edit(
-      join(directory, 'gateway-pair.clab.yml'),
-      `${priority}, ADVERT: \${ADVERT:=0.3}`,
-      `${priority}, ADVERT: ${ADVERT_S}`,
-    );
-  }
-}
 
 /** Writes the correct lab into `old`, and the lab with the mistake into `new`. */
 export function writeBothLabs(root: string, name: keyof typeof PLANTED): void {

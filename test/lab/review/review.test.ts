@@ -10,7 +10,7 @@ import { listBuiltKernels } from '../../../src/experiment/kernel/find-kernel.ts'
 import { warmChaos } from '../run/warm-chaos.ts';
 import { useTempDirectory } from '../../scratch.ts';
 import { waitFor } from '../queue/queue-testbed.ts';
-import { edit, writeGateway, writeLab, writeLan, writePair, writeScriptedFailover } from './planted-mistakes.ts';
+import { edit, PLANTED, writeLab, writeLan, writePair, writeScriptedFailover } from './planted-mistakes.ts';
 import { assertScenariosDiffer, listCases, runReview } from './run-review.ts';
 
 const MAIN = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
@@ -26,7 +26,7 @@ describe('chaos review', function () {
     });
 
   it('confirms a difference from a git revision, after an interrupt', async () => {
-    writeGateway(join(path(), 'lab'));
+    PLANTED.vrrpPriority(join(path(), 'lab'));
     edit(join(path(), 'lab/gateway-pair.clab.yml'), 'chaos/linux', 'alpine:3.19');
     git('init');
     git('add', '.');
@@ -76,7 +76,7 @@ describe('chaos review', function () {
   });
 
   it('finds the switch as the single point of failure of a gateway, and resumes with the same result', () => {
-    writeGateway(join(path(), 'lab'));
+    PLANTED.vrrpPriority(join(path(), 'lab'));
     const args = 'lab --kind node-stop --rate 5/s --hold 10s --recovery 10s --moments 1';
     const { failures, runCount } = runReview(path(), args, 1);
     assert.deepEqual(

@@ -53,7 +53,7 @@ describe('examples in the documentation', () => {
     followPage('docs/guides/test-your-service.md', 2);
   });
 
-  it('runs the lab of the topology guide, and starts it without a scenario @extended', () => {
+  it('runs the lab of the topology guide, and starts it without a scenario', () => {
     assert.match(followPage('docs/guides/containerlab-topology.md', 1), /1 packets transmitted, 1 received/u);
   });
 
@@ -73,7 +73,7 @@ describe('examples in the documentation', () => {
     followPage(page, 1, codeBlocks(page).slice(0, 2));
   });
 
-  it('passes the scenario of the cluster guide @extended', async () => {
+  it('passes the scenario of the cluster guide', async () => {
     const [{ code }] = codeBlocks('docs/guides/clusters.md');
     const file = join(home.path(), 'leader-cut.yml');
     writeFileSync(file, code.replace('lab: ', `lab: ${root}`));

@@ -48,7 +48,7 @@ recovery: {until: ready, at-most: 10s}
     assert.deepEqual(started('new'), ['mgmtd', 'zebra', 'staticd']);
   });
 
-  it('can be compared in a sweep, with one row per version that shows the actual version @extended', async () => {
+  it('can be compared in a sweep, with one row per version that shows the actual version', async () => {
     const lab = `name: swept
 topology:
   nodes:
