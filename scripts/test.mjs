@@ -65,7 +65,8 @@ function selectParts() {
 /** @returns the number of failed tests */
 async function runAll() {
   const listFiles = (tag) => parts.filter((part) => part.tag === tag).map(({ file }) => file);
-  // A mocha run has only one title pattern, so each tag gets its own pass. The slow tests run beside the first one.
+  // mocha selects tests by a single title pattern, so each tag needs its own pass.
+  // The @slow tests run at the same time as the untagged lab tests.
   let failed = await runPass(listFiles(undefined), undefined, listFiles('slow'));
   for (const tag of TAGS.filter((each) => each !== 'slow')) failed += await runPass(listFiles(tag), tag);
   return failed;
