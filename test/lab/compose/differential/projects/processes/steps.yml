@@ -2,7 +2,8 @@ steps:
   - { in: image-defaults, run: identity }
   - { in: user-and-group, run: identity }
   - { in: no-capabilities, run: identity }
-  - { in: limits, run: 'try open-files ulimit -n' }
+  # The soft limit varies, because of a race in `runc exec` (runc issue 4195).
+  - { in: limits, run: 'try open-files ulimit -Hn' }
 evidence:
   - 'command-string#1: argv = .*\[b c\]'
   - 'terminal#1: terminals = 0 1 2'
