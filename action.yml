@@ -2,7 +2,7 @@ name: chaos
 description: Runs chaos scenarios, fails on a regression since the earlier jobs, and uploads the reports. Needs an x86-64 Linux runner.
 inputs:
   version:
-    description: The version of the npm package chaos-orchestrator, such as 0.5.0.
+    description: The version of the npm package chaos-orchestrator, such as 0.6.0.
     required: true
   scenarios:
     description: Scenario files or directories, separated by spaces or newlines. Quotes and wildcards are not expanded.
