@@ -44,7 +44,7 @@ function readSentBfdTransitions(frames, node) {
 }
 
 /**
- * Computes the wall-clock time at ready without using an observer. The black hole from 2 s to 12 s ends the OSPFv3
+ * Computes the wall-clock time at ready without using an observer. The black hole from 4 s to 14 s ends the OSPFv3
  * adjacency 4 s after the last hello.
  */
 function wallClockAtReady(run, frames) {

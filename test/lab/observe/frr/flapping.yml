@@ -15,7 +15,8 @@ timeline:
   - id: first-r2
     at: 1s
     act: { as: r2, argv: [sh, -c, "vtysh -c 'show bgp neighbors eth1' | grep Connections"] }
-  - { id: outage, at: 2s, for: 10s, black-hole: { link: r1~r2 } }
+  # The capture starts at ready, and must have the last BGP keepalive before the outage.
+  - { id: outage, at: 4s, for: 10s, black-hole: { link: r1~r2 } }
   - id: flaps
     after: outage + 5s
     for: 40s
